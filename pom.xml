@@ -78,6 +78,7 @@
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-router</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.mongodb</groupId><artifactId>bson</artifactId><version>${bson.version}</version></dependency>
+      <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>1.0.0</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version><scope>test</scope></dependency>
       <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>${jqwik.version}</version><scope>test</scope></dependency>
@@ -86,6 +87,7 @@
   </dependencyManagement>
 
   <dependencies>
+    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.client.MongoClient;
 import io.ostraka.acceptance.node.OneNode;
 import io.ostraka.acceptance.support.SharedCluster;
-import io.ostraka.core.error.ErrorCode;
 import io.ostraka.query.expression.ExpressionParser;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.pipeline.AccumulatorKind;
@@ -21,7 +20,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,7 +113,7 @@ class CompatibilityTest {
                     .as("%s that are missing without a reason", kind)
                     .isEmpty();
         });
-        errors(text);
+
         return text.toString();
     }
 
@@ -137,24 +135,13 @@ class CompatibilityTest {
             row(text, explained, reason);
             missing.removeAll(explained);
         });
-        row(text, missing, "yet to come");
+        row(text, missing, "not implemented");
     }
 
     private static void row(StringBuilder text, TreeSet<String> names, String reason) {
         if (!names.isEmpty()) {
             text.append("| ").append(names(names)).append(" | ").append(reason).append(" |\n");
         }
-    }
-
-    private static void errors(StringBuilder text) {
-        text.append("\n## Error codes\n\n| number | name |\n|---|---|\n");
-        Arrays.stream(ErrorCode.values())
-                .sorted(Comparator.comparing(ErrorCode::number))
-                .forEach(code -> text.append("| ")
-                        .append(code.number())
-                        .append(" | ")
-                        .append(code.codeName())
-                        .append(" |\n"));
     }
 
     private static TreeSet<String> without(Collection<String> all, Collection<String> those) {

@@ -16,22 +16,39 @@ public final class CommandException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final ErrorCode code;
+    private final int number;
     private final transient BsonDocument extra;
     private final List<String> labels;
 
     CommandException(ErrorCode code, String reason) {
-        this(code, reason, new BsonDocument(), List.of(), null);
+        this(code, code.number(), reason);
     }
 
-    private CommandException(ErrorCode code, String reason, BsonDocument extra, List<String> labels, Throwable cause) {
+    CommandException(ErrorCode code, int number, String reason) {
+        this(code, number, reason, new BsonDocument(), List.of(), null);
+    }
+
+    private CommandException(
+            ErrorCode code, int number, String reason, BsonDocument extra, List<String> labels, Throwable cause) {
         super(reason, cause);
         this.code = code;
+        this.number = number;
         this.extra = extra;
         this.labels = List.copyOf(labels);
     }
 
     public ErrorCode code() {
         return code;
+    }
+
+    /** The code sent to the client. Unlike {@code code().number()}, it is also correct for unnamed codes. */
+    public int number() {
+        return number;
+    }
+
+    /** The {@code codeName} sent to the client. */
+    public String codeName() {
+        return number == code.number() ? code.codeName() : "Location" + number;
     }
 
     /** Fields that stand beside {@code errmsg} in the reply, as {@code keyPattern} does for a duplicate key. */
@@ -47,7 +64,7 @@ public final class CommandException extends RuntimeException {
     public CommandException with(BsonDocument fields) {
         BsonDocument all = extra.clone();
         all.putAll(fields);
-        return new CommandException(code, getMessage(), all, labels, this);
+        return new CommandException(code, number, getMessage(), all, labels, this);
     }
 
     /** The same error with one more label. */
@@ -56,15 +73,15 @@ public final class CommandException extends RuntimeException {
         if (!all.contains(label)) {
             all.add(label);
         }
-        return new CommandException(code, getMessage(), extra, all, this);
+        return new CommandException(code, number, getMessage(), extra, all, this);
     }
 
     /** The reply's body, without {@code $clusterTime} and {@code operationTime}. */
     public BsonDocument toReply() {
         BsonDocument reply = new BsonDocument("ok", new BsonDouble(0));
         reply.put("errmsg", new BsonString(getMessage()));
-        reply.put("code", new BsonInt32(code.number()));
-        reply.put("codeName", new BsonString(code.codeName()));
+        reply.put("code", new BsonInt32(number));
+        reply.put("codeName", new BsonString(codeName()));
         extra.forEach(reply::putIfAbsent);
         if (!labels.isEmpty()) {
             BsonArray array = new BsonArray();
@@ -77,15 +94,13 @@ public final class CommandException extends RuntimeException {
     /**
      * The error another process replied with.
      *
-     * @param reply a body with {@code ok: 0}; an unknown number becomes {@link ErrorCode#UNKNOWN_ERROR}, with the number in the text
+     * @param reply a body with {@code ok: 0}; an unnamed code keeps its number
      */
     public static CommandException fromReply(BsonDocument reply) {
         int number = reply.containsKey("code") ? reply.getNumber("code").intValue() : 8;
         String text = reply.containsKey("errmsg") ? reply.getString("errmsg").getValue() : "no message";
-        ErrorCode code = ErrorCode.of(number).orElse(ErrorCode.UNKNOWN_ERROR);
-        if (code.number() != number) {
-            text = text + " (code " + number + ")";
-        }
+        ErrorCode code = ErrorCode.of(number).orElse(ErrorCode.LOCATION);
+
         BsonDocument extra = reply.clone();
         for (String known :
                 List.of("ok", "errmsg", "code", "codeName", "errorLabels", "$clusterTime", "operationTime")) {
@@ -95,6 +110,6 @@ public final class CommandException extends RuntimeException {
         if (reply.get("errorLabels") instanceof BsonArray array) {
             array.forEach(label -> labels.add(label.asString().getValue()));
         }
-        return new CommandException(code, text, extra, labels, null);
+        return new CommandException(code, number, text, extra, labels, null);
     }
 }

@@ -13,6 +13,8 @@ import java.util.Optional;
  * sentence.
  */
 public enum ErrorCode {
+    /** Any code without a constant of its own; {@link CommandException#number} has the number. */
+    LOCATION(-1, "Location", Kind.USER),
     INTERNAL_ERROR(1, "InternalError", Kind.INTERNAL),
     BAD_VALUE(2, "BadValue", Kind.USER),
     NO_SUCH_KEY(4, "NoSuchKey", Kind.USER),
@@ -719,5 +721,16 @@ public enum ErrorCode {
     public CommandException because(String reason, Object... arguments) {
         return new CommandException(
                 this, arguments.length == 0 ? reason : String.format(Locale.ROOT, reason, arguments));
+    }
+
+    /**
+     * Creates an error with one of MongoDB's unnamed codes, reported as {@code Location<number>}. Use it for codes that
+     * no caller needs to recognize.
+     */
+    public static CommandException location(int number, String reason, Object... arguments) {
+        return new CommandException(
+                of(number).orElse(LOCATION),
+                number,
+                arguments.length == 0 ? reason : String.format(Locale.ROOT, reason, arguments));
     }
 }

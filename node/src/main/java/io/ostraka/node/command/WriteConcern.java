@@ -96,8 +96,8 @@ final class WriteConcern {
     }
 
     private static BsonDocument error(CommandException error, BsonDocument info) {
-        return new BsonDocument("code", new BsonInt32(error.code().number()))
-                .append("codeName", new BsonString(error.code().codeName()))
+        return new BsonDocument("code", new BsonInt32(error.number()))
+                .append("codeName", new BsonString(error.codeName()))
                 .append("errmsg", new BsonString(error.getMessage()))
                 .append("errInfo", info);
     }

@@ -13,8 +13,8 @@ import org.bson.BsonString;
 public record WriteError(int index, CommandException error) {
     /** {@code {index, code, …, errmsg}}, with {@code keyPattern} and {@code keyValue} for a duplicate key. */
     public BsonDocument toBson() {
-        BsonDocument shown = new BsonDocument("index", new BsonInt32(index))
-                .append("code", new BsonInt32(error.code().number()));
+        BsonDocument shown =
+                new BsonDocument("index", new BsonInt32(index)).append("code", new BsonInt32(error.number()));
         error.extra().forEach(shown::append);
         return shown.append("errmsg", new BsonString(String.valueOf(error.getMessage())));
     }

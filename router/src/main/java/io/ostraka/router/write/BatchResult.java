@@ -50,8 +50,8 @@ final class BatchResult {
     }
 
     void error(int index, CommandException error) {
-        BsonDocument entry = new BsonDocument("index", new BsonInt32(index))
-                .append("code", new BsonInt32(error.code().number()));
+        BsonDocument entry =
+                new BsonDocument("index", new BsonInt32(index)).append("code", new BsonInt32(error.number()));
         error.extra().forEach(entry::putIfAbsent);
         errors.putIfAbsent(index, entry.append("errmsg", new BsonString(error.getMessage())));
     }

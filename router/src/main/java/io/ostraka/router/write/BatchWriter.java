@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.WRITE_CONFLICT;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
@@ -235,7 +236,7 @@ public final class BatchWriter {
             // Drivers look for this on the whole command only, and then send it again with the same numbers. Built
             // anew:
             // the shard may say that nothing was written, but only it can know that of itself.
-            throw error.code().because("%s", error.getMessage());
+            throw ErrorCode.location(error.number(), "%s", error.getMessage());
         }
         for (int index : indexes) {
             fail(index, error);

@@ -374,10 +374,10 @@ public final class CoordinatorDriver implements AutoCloseable {
         if (mine.refusals().refused(change, refused.get()) >= limits.refusedMillis) {
             CommandException why = refused.get().error();
             boolean unused = mine.result()
-                    .completeExceptionally(why.code()
-                            .because(
-                                    "%s. The change has begun and goes on as soon as this is mended; $currentOp shows it",
-                                    why.getMessage()));
+                    .completeExceptionally(ErrorCode.location(
+                            why.number(),
+                            "%s. The change has begun and goes on as soon as this is mended; $currentOp shows it",
+                            why.getMessage()));
         }
     }
 

@@ -49,8 +49,8 @@ record ProfileEntry(
         entry.put("protocol", "op_msg");
         error.ifPresent(failed -> entry.put("ok", 0.0)
                 .put("errMsg", failed.getMessage())
-                .put("errName", failed.code().codeName())
-                .put("errCode", failed.code().number()));
+                .put("errName", failed.codeName())
+                .put("errCode", failed.number()));
         entry.put("millis", (int) Math.min(Integer.MAX_VALUE, millis()));
         if (examined.isAny()) {
             entry.put("planSummary", examined.plan());
