@@ -62,7 +62,7 @@
     <test.memory>-Xmx1g</test.memory>
     <test.opens></test.opens>
     <test.groups></test.groups>
-    <test.excludedGroups>long</test.excludedGroups>
+    <test.excludedGroups>long,reference</test.excludedGroups>
   </properties>
 
   <dependencyManagement>

@@ -1,10 +1,22 @@
 #!/usr/bin/env bash
-# ./ostraka test [--long] [maven arguments]: the whole suite, then its minutes by group.
+# ./ostraka test [--long | --reference DIR] [maven arguments]: the whole suite, then its minutes by group.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
-excluded=long
-if [ "${1:-}" = "--long" ]; then shift; excluded=none; fi
+excluded=long,reference
+case "${1:-}" in
+  --long) shift; excluded=reference ;;
+  --reference)
+    reference=${2:-}
+    [[ $reference = /* ]] || reference=$OLDPWD/$reference
+    if [ $# -lt 2 ] || [ ! -x "$reference/mongod" ] || [ ! -x "$reference/mongos" ]; then
+      echo "ostraka: --reference needs the directory that holds MongoDB's mongod and mongos." >&2
+      exit 2
+    fi
+    shift 2
+    excluded=none
+    set -- -Dtest.groups=reference -Dostraka.reference="$reference" "$@" ;;
+esac
 
 started=$(date +%s)
 export OSTRAKA_CLIENTS=absent

@@ -7,8 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -20,8 +22,10 @@ import org.bson.BsonDocument;
  * @param name the file's, without its ending
  * @param covers the table entries it is about
  * @param shapes where it runs
+ * @param differences subjects in docs/differences.md by the line of the case they explain; line 0 is the whole file
  */
-record SpecPage(String name, TreeSet<String> covers, Shapes shapes, List<Step> steps) {
+record SpecPage(
+        String name, TreeSet<String> covers, Shapes shapes, List<Step> steps, Map<Integer, String> differences) {
     /** Where a page runs. */
     enum Shapes {
         BOTH,
@@ -56,12 +60,13 @@ record SpecPage(String name, TreeSet<String> covers, Shapes shapes, List<Step> s
 
     record Failure(String codeName) implements Expected {}
 
-    /** All pages, sorted by name. */
+    /** All pages, sorted by name; the system property {@code spec} selects names by a regular expression for their start. */
     static List<SpecPage> all() {
         try (Stream<Path> files = Files.walk(Path.of("specs"))) {
             return files.filter(file -> file.toString().endsWith(".spec"))
                     .sorted()
                     .map(SpecPage::read)
+                    .filter(page -> page.name().matches("(" + System.getProperty("spec", "") + ").*"))
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -91,14 +96,28 @@ record SpecPage(String name, TreeSet<String> covers, Shapes shapes, List<Step> s
         private final List<Word> words = new ArrayList<>();
         private final TreeSet<String> covers = new TreeSet<>();
         private final List<Step> steps = new ArrayList<>();
+        private final Map<Integer, String> differences = new HashMap<>();
         private Shapes shapes = Shapes.BOTH;
 
         Reader(String name, List<String> lines) {
             this.name = name;
+            String subject = null;
             for (int i = 0; i < lines.size(); i++) {
                 String line = lines.get(i).stripTrailing();
                 if (line.isBlank() || line.stripLeading().startsWith("#")) {
                     continue;
+                }
+                if (line.startsWith("all-differ ")) {
+                    differences.put(0, line.substring("all-differ ".length()));
+                    continue;
+                }
+                if (line.strip().startsWith("differs ")) {
+                    subject = line.strip().substring("differs ".length());
+                    continue;
+                }
+                if (subject != null) {
+                    differences.put(i + 1, subject);
+                    subject = null;
                 }
                 if (Character.isWhitespace(line.charAt(0))) {
                     words.getLast().below().add(new Below(i + 1, line.strip()));
@@ -140,7 +159,7 @@ record SpecPage(String name, TreeSet<String> covers, Shapes shapes, List<Step> s
                     default -> throw wrong(word);
                 }
             }
-            return new SpecPage(name, covers, shapes, List.copyOf(steps));
+            return new SpecPage(name, covers, shapes, List.copyOf(steps), Map.copyOf(differences));
         }
 
         private static Order order(Below row) {

@@ -3,15 +3,18 @@ package io.ostraka.acceptance.spec;
 import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
+import io.ostraka.acceptance.reference.RepeatedNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.bson.RawBsonDocument;
 import org.bson.json.JsonMode;
 import org.bson.json.JsonWriterSettings;
 
@@ -34,28 +37,36 @@ final class SpecRun {
     }
 
     void run() {
+        run(Set.of());
+    }
+
+    /** Runs every step, and ignores the results of those that start on the given lines. */
+    void run(Set<Integer> ignoredLines) {
         List<String> wrong = new ArrayList<>();
         String collection = "";
-        for (SpecPage.Step step : page.steps()) {
-            switch (step) {
-                case SpecPage.Given given -> {
-                    prepare(given);
-                    collection = given.collection();
+        try {
+            for (SpecPage.Step step : page.steps()) {
+                String at = page.name() + ":" + step.line() + " ";
+                Optional<String> failure = switch (step) {
+                    case SpecPage.Given given -> {
+                        prepare(given);
+                        collection = given.collection();
+                        yield Optional.empty();
+                    }
+                    case SpecPage.When when -> check(when);
+                    case SpecPage.Order(var line, var command, var expected) ->
+                        check(new SpecPage.When(
+                                line, Optional.of("admin"), here(command), here(expected), Optional.empty()));
+                    case SpecPage.Row row ->
+                        row.row().wrong(database, collection).map(reason -> at + reason);
+                };
+                if (!ignoredLines.contains(step.line())) {
+                    failure.ifPresent(wrong::add);
                 }
-                case SpecPage.When when -> check(when).ifPresent(wrong::add);
-                case SpecPage.Order(var line, var command, var expected) -> {
-                    SpecPage.When when = new SpecPage.When(
-                            line, Optional.of("admin"), here(command), here(expected), Optional.empty());
-                    wrong(when)
-                            .ifPresent(reason ->
-                                    wrong.add(page.name() + ":" + line + " " + command.toJson() + "\n  " + reason));
-                }
-                case SpecPage.Row(var line, var row) ->
-                    row.wrong(database, collection)
-                            .ifPresent(reason -> wrong.add(page.name() + ":" + line + " " + reason));
             }
+        } finally {
+            database.drop();
         }
-        database.drop();
         if (!wrong.isEmpty()) {
             throw new AssertionError(String.join("\n", wrong));
         }
@@ -130,7 +141,10 @@ final class SpecRun {
     private Outcome outcome(SpecPage.When when) {
         try {
             MongoDatabase target = when.database().map(client::getDatabase).orElse(database);
-            BsonDocument reply = target.runCommand(when.command(), BsonDocument.class);
+            BsonDocument reply = target.runCommand(
+                    new RawBsonDocument(
+                            RepeatedNames.encode(when.command(), text -> text).toByteArray()),
+                    BsonDocument.class);
             if (reply.get("writeErrors") instanceof BsonArray errors) {
                 int code = errors.getFirst().asDocument().getNumber("code").intValue();
                 String name = io.ostraka.core.error.ErrorCode.of(code)

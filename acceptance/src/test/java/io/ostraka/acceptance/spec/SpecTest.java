@@ -1,6 +1,7 @@
 package io.ostraka.acceptance.spec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.mongodb.client.MongoClient;
 import io.ostraka.acceptance.node.OneNode;
@@ -103,6 +104,7 @@ class SpecTest {
 
     @Test
     void everyTableEntryHasAPage() {
+        assumeTrue(System.getProperty("spec") == null, "needs all spec files");
         TreeSet<String> covered = new TreeSet<>();
         SpecPage.all().forEach(page -> covered.addAll(page.covers()));
         covered.addAll(STAGES_ELSEWHERE);

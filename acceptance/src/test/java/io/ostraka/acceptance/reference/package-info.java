@@ -1,0 +1,2 @@
+/** Differential tests against a running MongoDB, described in docs/reference-testing.md. */
+package io.ostraka.acceptance.reference;
