@@ -20,10 +20,12 @@ public final class Difference {
     private final List<String> removed = new ArrayList<>();
     private final List<String> fresh = new ArrayList<>();
 
+    private boolean nested;
+
     private Difference() {}
 
     /** The paths that differ. */
-    public static RawDocument between(RawDocument before, RawDocument after) {
+    public static RawDocument between(RawDocument before, RawDocument after, RawDocument operators) {
         Difference difference = new Difference();
         difference.walk("", before, after);
         RawBuilder builder = new RawBuilder(64);
@@ -31,6 +33,9 @@ public final class Difference {
         put(builder, "r", difference.removed);
         if (!difference.fresh.isEmpty()) {
             put(builder, "n", difference.fresh);
+        }
+        if (difference.nested) {
+            builder.put(UpdatedPaths.FIELD, UpdatedPaths.between(before, after, operators));
         }
         return builder.build();
     }
@@ -54,6 +59,7 @@ public final class Difference {
                 set.add(prefix + now.name());
                 fresh.add(prefix + now.name());
             } else if (!sameValue(had, now)) {
+                nested |= had.type() == now.type() && (now.isDocument() || now.isArray());
                 if (had.isDocument() && now.isDocument()) {
                     walk(prefix + now.name() + ".", had.document(), now.document());
                 } else {
@@ -80,7 +86,7 @@ public final class Difference {
                 other.nameOffset() + other.nameLength());
     }
 
-    private static boolean sameValue(RawCursor one, RawCursor other) {
+    static boolean sameValue(RawCursor one, RawCursor other) {
         return one.typeByte() == other.typeByte()
                 && Arrays.equals(
                         one.array(),

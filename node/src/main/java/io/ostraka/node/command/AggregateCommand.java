@@ -132,17 +132,19 @@ final class AggregateCommand implements Command<AggregateRequest> {
         operation.refuseInTransaction("$changeStream");
         reading.awaitConcern(operation);
         DocumentCursor.Puller puller = new DocumentCursor.Puller(operation.unhurried());
-        RunContext context = member.context(puller);
-        EventPipeline rest = EventPipeline.parse(
-                request.pipeline().subList(1, request.pipeline().size()),
-                Variables.of(request.let(), context),
-                context,
-                (id, fragment) -> ResumeToken.of(id).fragment(fragment).toRaw());
+        RunContext context = member.context(puller).with(Collation.of(request.collation()));
         ChangeStreamRequest watched = ChangeStreamRequest.parse(
                 request.database(),
                 request.collection(),
                 request.pipeline().getFirst().get("$changeStream"),
                 operation.client().ofCluster());
+        EventPipeline rest = EventPipeline.parse(
+                request.pipeline().subList(1, request.pipeline().size()),
+                watched.before() == ChangeStreamRequest.Before.REQUIRED,
+                Variables.of(request.let(), context),
+                context,
+                (id, fragment) -> ResumeToken.of(id).fragment(fragment).toRaw());
+
         ChangeStream stream = ChangeStream.open(member.views(), watched, rest::apply);
         return cursors.open(
                 stream,

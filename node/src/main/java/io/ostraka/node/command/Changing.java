@@ -58,7 +58,7 @@ final class Changing {
         if (multi && update.isReplacement()) {
             throw FAILED_TO_PARSE.because("multi update is not supported for replacement-style update");
         }
-        Editor.One one = one(query, update, upsert, supplied, operation);
+        Editor.One one = one(query, modification, update, upsert, supplied, operation);
         if (!multi) {
             return editor.one(namespace, one.selection(), one.edit(), one.upsert(), recorded, operation);
         }
@@ -69,12 +69,20 @@ final class Changing {
     }
 
     private Editor.One one(
-            FindQuery query, Update update, boolean upsert, Optional<RawDocument> supplied, Operation operation) {
+            FindQuery query,
+            Modification modification,
+            Update update,
+            boolean upsert,
+            Optional<RawDocument> supplied,
+            Operation operation) {
         Selection selection = selection(query, operation);
         Updater updater = updater(update, query.filter(), selection);
         return new Editor.One(
                 selection,
-                Edit.of(before -> updater.apply(before).orElse(before), update.isReplacement()),
+                Edit.of(
+                        before -> updater.apply(before).orElse(before),
+                        update.isReplacement(),
+                        modification instanceof Modification.Operators(var operators) ? operators : RawDocument.EMPTY),
                 upsert ? Optional.of(() -> supplied.orElseGet(updater::upsert)) : Optional.empty());
     }
 
@@ -89,7 +97,7 @@ final class Changing {
             Bypass bypass,
             Operation operation) {
         Update update = parse(modification, arrayFilters, variables, member.editor(bypass));
-        return one(query, update, upsert, supplied, operation);
+        return one(query, modification, update, upsert, supplied, operation);
     }
 
     /** A delete of one document, for the same. */

@@ -2,7 +2,6 @@ package io.ostraka.node.command;
 
 import static io.ostraka.core.error.ErrorCode.AMBIGUOUS_INDEX_KEY_PATTERN;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
-import static io.ostraka.core.error.ErrorCode.COLLECTION_UUID_MISMATCH;
 import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
@@ -107,9 +106,7 @@ final class CollModCommand implements Command<CollModRequest> {
     }
 
     private BsonDocument options(CollModRequest request, CollectionEntry entry) {
-        if (request.collectionUuid().filter(uuid -> !uuid.equals(entry.uuid())).isPresent()) {
-            throw COLLECTION_UUID_MISMATCH.because("'%s' is another collection than the one meant", entry.namespace());
-        }
+
         boolean changesView = request.viewOn().isPresent() || request.pipeline().isPresent();
         if (entry.isView() && request.preImages().isPresent()) {
             throw INVALID_OPTIONS.because("option not supported on a view: '%s'", CollectionEntry.PRE_IMAGES);

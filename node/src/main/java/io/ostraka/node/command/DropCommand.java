@@ -10,6 +10,7 @@ import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.CollectionUuid;
 import java.util.Optional;
 
 /**
@@ -38,7 +39,7 @@ final class DropCommand implements Command<Namespace> {
 
     @Override
     public Namespace parse(Fields fields) {
-        fields.raw("collectionUUID");
+        CollectionUuid.parse(fields);
         return new Namespace(fields.database(), fields.collection());
     }
 
@@ -56,7 +57,9 @@ final class DropCommand implements Command<Namespace> {
         }
         Optional<CollectionEntry> entry = member.views().catalog().find(namespace);
         RawBuilder reply = new RawBuilder();
-        if (entry.isPresent() && member.collections().drop(namespace, operation)) {
+        if ((entry.isPresent() || CollectionUuid.of(operation).isPresent())
+                && member.collections().drop(namespace, operation)
+                && entry.isPresent()) {
             reply.put("nIndexesWas", entry.get().indexes().size()).put("ns", namespace.toString());
         }
         return reply.build();

@@ -1,7 +1,5 @@
 package io.ostraka.node.watch;
 
-import static io.ostraka.core.error.ErrorCode.NO_MATCHING_DOCUMENT;
-
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -9,6 +7,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
+import io.ostraka.node.change.UpdatedPaths;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.CollectionWriter;
@@ -48,7 +47,7 @@ final class ChangeEvents {
             return Shown.NOTHING;
         }
         return switch (header.kind()) {
-            case NOOP -> Shown.NOTHING;
+            case NOOP -> sharded(row);
             case COMMAND -> command(row);
             case INSERT, UPDATE, DELETE ->
                 spec.concerns(header.namespace()) ? new Shown(List.of(document(row, view)), false) : Shown.NOTHING;
@@ -57,6 +56,21 @@ final class ChangeEvents {
 
     private ResumeToken token(OplogRow row, ResumeToken.Kind kind) {
         return new ResumeToken(row.time(), spec.shard().orElse(""), row.number(), kind, 0);
+    }
+
+    /** Reports the no-op entry that the primary shard writes when a collection becomes sharded. */
+    private Shown sharded(OplogRow row) {
+        RawDocument note = row.header().command().orElse(RawDocument.EMPTY);
+        if (!spec.expanded()
+                || !"shardCollection".equals(note.firstName())
+                || !spec.concerns(row.header().namespace())) {
+            return Shown.NOTHING;
+        }
+        RawBuilder event = begin(row, "shardCollection", ResumeToken.Kind.EVENT)
+                .element(note.find("collectionUUID"))
+                .put("ns", ns(row.header().namespace()))
+                .value("operationDescription", note.find("shardCollection"));
+        return new Shown(List.of(event.build()), false);
     }
 
     private static BsonDocument ns(Namespace namespace) {
@@ -149,18 +163,15 @@ final class ChangeEvents {
         }
         if (row.header().preImage() && row.before().isPresent()) {
             event.put("fullDocumentBeforeChange", row.before().get());
-        } else if (spec.before() == ChangeStreamRequest.Before.REQUIRED) {
-            throw NO_MATCHING_DOCUMENT.because(
-                    "Change stream was configured to require a pre-image for all update, delete and replace events, but the"
-                            + " pre-image was not found for event %s: enable changeStreamPreAndPostImages of %s with"
-                            + " collMod, and begin after this event",
-                    token(row, ResumeToken.Kind.EVENT).toRaw(), row.header().namespace());
         } else {
             event.put("fullDocumentBeforeChange", BsonNull.VALUE);
         }
     }
 
     private RawDocument description(RawDocument paths, RawDocument after) {
+        if (paths.get(UpdatedPaths.FIELD) instanceof BsonDocument nested) {
+            return UpdateDescription.of(nested, after, spec.expanded());
+        }
         RawBuilder description = new RawBuilder(256).openDocument("updatedFields");
         RawCursor path = paths.find("s").document().cursor();
         while (path.next()) {
@@ -221,6 +232,13 @@ final class ChangeEvents {
             default -> described(event, command);
         }
         event.close();
+        if (name.equals("create")) {
+            event.put(
+                    "nsType",
+                    command.find("viewOn") != null
+                            ? "view"
+                            : command.find("timeseries") != null ? "timeseries" : "collection");
+        }
         RawCursor before = command.find(CollectionWriter.STATE_BEFORE);
         if (before != null) {
             event.element(before);

@@ -5,6 +5,8 @@ import static io.ostraka.core.error.ErrorCode.INVALID_RESUME_TOKEN;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.View;
@@ -65,6 +67,9 @@ public final class ChangeStream implements OpenCursor {
     public static ChangeStream open(
             Views views, ChangeStreamRequest request, Function<RawDocument, List<RawDocument>> rest) {
         try (View view = views.open()) {
+            request.collection()
+                    .flatMap(name -> view.find(new Namespace(request.database().orElseThrow(), name)))
+                    .ifPresent(CollectionEntry::checkIsCollection);
             ResumeToken start = request.start().orElseGet(() -> ResumeToken.highWater(view.time()));
             boolean foreign = start.kind() != ResumeToken.Kind.HIGH_WATER
                     && !start.shard().equals(request.shard().orElse(""));
@@ -146,7 +151,12 @@ public final class ChangeStream implements OpenCursor {
                     && (batch.isFull() || !batch.add(next.event().get()))) {
                 return true;
             }
-            reached = next.after();
+            // A client's token stays that of its last event until the cluster time advances.
+            if (ofCluster
+                    || next.after().kind() != ResumeToken.Kind.HIGH_WATER
+                    || next.after().time() != reached.time()) {
+                reached = next.after();
+            }
             pending.remove();
             pendingBytes -= next.event().map(RawDocument::size).orElse(0);
         }

@@ -60,7 +60,7 @@ final class FieldNames {
         return all.build();
     }
 
-    private static boolean isNumber(String name) {
+    static boolean isNumber(String name) {
         return !name.isEmpty() && name.chars().allMatch(letter -> letter >= '0' && letter <= '9');
     }
 }

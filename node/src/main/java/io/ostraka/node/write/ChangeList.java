@@ -35,6 +35,7 @@ final class ChangeList {
     private final boolean moved;
     private Optional<OplogRow.Statement> statement = Optional.empty();
     private boolean replaces;
+    private RawDocument operators = RawDocument.EMPTY;
     private Runnable whenRefused = () -> {};
     private Runnable whenApplied = () -> {};
     private long bytes;
@@ -68,9 +69,10 @@ final class ChangeList {
         return bytes;
     }
 
-    /** Rows of updates that follow are of replacements, or not. */
-    void replacing(boolean whole) {
-        replaces = whole;
+    /** Sets the edit that the following updates are logged as. */
+    void editedBy(Edit edit) {
+        replaces = edit.replaces();
+        operators = edit.operators();
     }
 
     /** Rows that follow are of this statement. */
@@ -185,7 +187,7 @@ final class ChangeList {
             boolean owned) {
         int at = putOver(collection, id, before, after, keysBefore, keysAfter, owned);
         Optional<RawDocument> update =
-                moved || replaces ? Optional.empty() : Optional.of(Difference.between(before, after));
+                moved || replaces ? Optional.empty() : Optional.of(Difference.between(before, after, operators));
         row(
                 collection,
                 OplogRow.Kind.UPDATE,

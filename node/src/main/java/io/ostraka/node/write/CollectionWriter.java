@@ -75,7 +75,7 @@ public final class CollectionWriter {
     private boolean create(
             Namespace namespace, Definition definition, Consumer<CollectionEntry> checkExisting, Operation operation) {
         return change(namespace, operation, (term, existing, changes) -> {
-            parts.guard().checkChange(operation, namespace, existing);
+            parts.checkDdl(operation, namespace, existing);
             if (existing.isPresent()) {
                 checkExisting.accept(existing.get());
                 return false;
@@ -148,7 +148,7 @@ public final class CollectionWriter {
         SessionWriter.checkOpen(namespace);
         return change(namespace, operation, (_, found, changes) -> {
             Optional<CollectionEntry> existing = found.filter(which);
-            parts.guard().checkChange(operation, namespace, existing);
+            parts.checkDdl(operation, namespace, existing);
             existing.ifPresent(entry -> {
                 changes.catalog(new CatalogChange.Drop(entry.ident()));
                 changes.command(
@@ -206,7 +206,7 @@ public final class CollectionWriter {
         LockSet locks = term.locks().begin().collections(List.of(), List.of(from, to), operation);
         propose(locks, operation, changes -> {
             Optional<CollectionEntry> found = parts.views().catalog().find(from);
-            parts.guard().checkChange(operation, from, found);
+            parts.checkDdl(operation, from, found);
             CollectionEntry source =
                     found.orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Source collection %s does not exist", from));
             source.checkIsCollection();
@@ -253,7 +253,7 @@ public final class CollectionWriter {
         SessionWriter.checkOpen(namespace);
         AtomicReference<CollectionEntry> converted = new AtomicReference<>();
         boolean unused = change(namespace, operation, (_, existing, changes) -> {
-            parts.guard().checkChange(operation, namespace, existing);
+            parts.checkDdl(operation, namespace, existing);
             CollectionEntry entry =
                     existing.orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
             entry.checkMayBeCapped();
@@ -297,7 +297,7 @@ public final class CollectionWriter {
             Namespace namespace, Modification modification, BsonDocument command, Operation operation) {
         AtomicReference<ModifiedIndex> modified = new AtomicReference<>();
         boolean unused = change(namespace, operation, (_, existing, changes) -> {
-            parts.guard().checkChange(operation, namespace, existing);
+            parts.checkDdl(operation, namespace, existing);
             CollectionEntry entry =
                     existing.orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
             BsonDocument options = modification.options().apply(entry);

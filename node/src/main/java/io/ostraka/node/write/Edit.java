@@ -34,7 +34,17 @@ public interface Edit {
 
     /** One that puts whole documents in place, or changes those there are. */
     static Edit of(UnaryOperator<RawDocument> change, boolean replaces) {
+        return of(change, replaces, RawDocument.EMPTY);
+    }
+
+    /** Creates an edit that applies these update operators. */
+    static Edit of(UnaryOperator<RawDocument> change, boolean replaces, RawDocument operators) {
         return new Edit() {
+            @Override
+            public RawDocument operators() {
+                return operators;
+            }
+
             @Override
             public Optional<RawDocument> apply(RawDocument before) {
                 return Optional.of(change.apply(before));
@@ -50,5 +60,10 @@ public interface Edit {
     /** Whether it only takes away: that goes on when the disk is nearly full, or nobody could make room. */
     default boolean frees() {
         return false;
+    }
+
+    /** The update operators behind this edit, which determine the paths in its change event; empty if there are none. */
+    default RawDocument operators() {
+        return RawDocument.EMPTY;
     }
 }

@@ -133,7 +133,7 @@ final class EditBatch {
     private List<Found> find(Term term, CollectionEntry collection, List<Editor.One> statements) {
         View view = present.get();
         Optional<CollectionEntry> seen = view.find(namespace);
-        parts.guard().check(operation, namespace, seen);
+        parts.checkWrite(operation, namespace, seen);
         List<Found> found = new ArrayList<>();
         Map<RecordId, Row> rows = new HashMap<>();
         if (seen.isEmpty() || seen.get().ident() != collection.ident()) {
@@ -228,7 +228,7 @@ final class EditBatch {
             return Optional.empty();
         }
         recorded.under(place, changes);
-        changes.replacing(edit.replaces());
+        changes.editedBy(edit);
         if (after.isPresent()) {
             changes.update(collection, id, before, after.get(), keysBefore, keysAfter, true);
         } else {

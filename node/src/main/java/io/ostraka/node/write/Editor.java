@@ -161,7 +161,7 @@ public final class Editor {
 
     private Optional<Row> first(Namespace namespace, Selection selection, View view, Operation operation) {
         Optional<CollectionEntry> collection = view.find(namespace);
-        parts.guard().check(operation, namespace, collection);
+        parts.checkWrite(operation, namespace, collection);
         collection.ifPresent(CollectionEntry::checkIsCollection);
         return collection.flatMap(entry -> selection.first(view, entry));
     }
@@ -187,13 +187,13 @@ public final class Editor {
             try (LockSet standing = term.locks().begin()) {
                 Optional<CollectionEntry> known = parts.views().catalog().find(namespace);
                 if (known.isEmpty()) {
-                    parts.guard().check(operation, namespace, known);
+                    parts.checkWrite(operation, namespace, known);
                     return Outcome.NOTHING;
                 }
                 standing.manyDocuments(known.get().ident(), term.nextMany());
                 try (View view = parts.views().open()) {
                     Optional<CollectionEntry> collection = view.find(namespace);
-                    parts.guard().check(operation, namespace, collection);
+                    parts.checkWrite(operation, namespace, collection);
                     collection.ifPresent(CollectionEntry::checkIsCollection);
                     if (collection.isPresent()
                             && collection.get().ident() == known.get().ident()

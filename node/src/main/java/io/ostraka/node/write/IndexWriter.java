@@ -118,7 +118,7 @@ public final class IndexWriter {
         List<Integer> building = new ArrayList<>();
         List<Integer> others = new ArrayList<>();
         boolean unused = parts.collections().change(namespace, operation, (term, existing, changes) -> {
-            parts.guard().checkChange(operation, namespace, existing);
+            parts.checkDdl(operation, namespace, existing);
             CollectionEntry entry = present(existing, namespace);
             boolean empty;
             try (View view = parts.views().open()) {
@@ -350,7 +350,7 @@ public final class IndexWriter {
         int[] dropped = new int[1];
         boolean unused = parts.collections().change(namespace, operation, (_, existing, changes) -> {
             if (guarded) {
-                parts.guard().checkChange(operation, namespace, existing);
+                parts.checkDdl(operation, namespace, existing);
             }
             CollectionEntry entry = present(existing, namespace);
             if (!entry.ownership().filter(owned -> owned.key().hasHashed()).isPresent()) {

@@ -112,7 +112,7 @@ public final class Inserter {
                 if (isCapped(collection) && !alone) {
                     return; // made, or converted, while this waited: once more
                 }
-                parts.guard().check(operation, namespace, collection);
+                parts.checkWrite(operation, namespace, collection);
                 collection.ifPresent(CollectionEntry::checkIsCollection);
                 handedOn = true;
                 if (collection.isEmpty()) {

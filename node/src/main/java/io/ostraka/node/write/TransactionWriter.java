@@ -144,7 +144,7 @@ final class TransactionWriter {
                     "Cannot perform operations on the collections of '%s' in a transaction", namespace.database());
         }
         Optional<CollectionEntry> collection = transaction.view().find(namespace);
-        parts.guard().check(operation, namespace, collection);
+        parts.checkWrite(operation, namespace, collection);
         return collection;
     }
 
@@ -327,7 +327,7 @@ final class TransactionWriter {
         checkAfter(collection, id, before, after.get(), many);
         List<DocumentKeys> keysAfter = parts.indexer().keys(collection, after.get());
         take(collection, id, keysAfter, keysBefore);
-        transaction.changes().replacing(edit.replaces());
+        transaction.changes().editedBy(edit);
         transaction.changes().update(collection, id, before, after.get(), keysBefore, keysAfter, true);
         wrote(collection, keyBefore, after.get());
         return outcome;
@@ -386,7 +386,7 @@ final class TransactionWriter {
                     "Write conflict during a transaction: collection %s was created since it began; begin it anew",
                     namespace);
         }
-        parts.guard().checkChange(operation, namespace, now);
+        parts.checkDdl(operation, namespace, now);
         CollectionWriter.addCreate(parts, transaction.term(), namespace, definition, transaction.changes());
         transaction.creates(namespace);
         transaction.lay();

@@ -1,10 +1,16 @@
 package io.ostraka.node.write;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.Views;
+import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.CollectionUuid;
+import java.util.Optional;
+import java.util.UUID;
 
 /**
  * What everybody who writes needs.
@@ -81,5 +87,30 @@ public record WriteParts(
 
     ChangeList changes() {
         return new ChangeList(clock.wallMillis(), unseen);
+    }
+
+    /** Checks that a write may run on this collection. The caller holds the collection lock. */
+    void checkWrite(Operation operation, Namespace namespace, Optional<CollectionEntry> collection) {
+        guard.check(operation, namespace, collection);
+        checkUuid(operation, namespace, collection);
+    }
+
+    /** Checks that a DDL operation may run on this collection. The caller holds the collection lock. */
+    void checkDdl(Operation operation, Namespace namespace, Optional<CollectionEntry> collection) {
+        guard.checkChange(operation, namespace, collection);
+        checkUuid(operation, namespace, collection);
+    }
+
+    private void checkUuid(Operation operation, Namespace namespace, Optional<CollectionEntry> collection) {
+        Optional<UUID> expected = CollectionUuid.of(operation);
+        // A retryable write also creates the session collections in the config database on first use.
+        boolean incidental =
+                namespace.database().equals("config") && !operation.database().equals("config");
+        if (expected.isPresent() && !incidental && !expected.equals(collection.map(CollectionEntry::uuid))) {
+            throw CollectionUuid.mismatch(
+                    namespace,
+                    expected.get(),
+                    views.catalog().find(expected.get()).map(CollectionEntry::namespace));
+        }
     }
 }

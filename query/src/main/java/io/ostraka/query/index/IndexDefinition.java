@@ -14,6 +14,7 @@ import java.util.OptionalLong;
 /**
  * What an index is: its fields and its options. Parsed from what {@code createIndexes} is given, and shown as
  * {@code listIndexes} shows it; the key pattern stays as it was written.
+ * @param listedOptions options without effect that {@code listIndexes} reports as they were given
  */
 public record IndexDefinition(
         String name,
@@ -25,7 +26,8 @@ public record IndexDefinition(
         OptionalLong expireAfterSeconds,
         Optional<RawDocument> partialFilter,
         Collation collation,
-        AccessMethod method) {
+        AccessMethod method,
+        RawDocument listedOptions) {
     /** Whether two documents may have the same key. */
     public enum Uniqueness {
         NONE,
@@ -118,8 +120,11 @@ public record IndexDefinition(
 
     /** The document {@code listIndexes} shows, and the catalog stores. */
     public RawDocument toDocument() {
-        RawBuilder document =
-                new RawBuilder().put("v", 2).put("key", keyPattern).put("name", name);
+        RawBuilder document = new RawBuilder()
+                .put("v", 2)
+                .put("key", keyPattern)
+                .put("name", name)
+                .elements(listedOptions);
         switch (uniqueness) {
             case UNIQUE -> document.put("unique", true);
             case PREPARED -> document.put("prepareUnique", true);
@@ -143,7 +148,17 @@ public record IndexDefinition(
     /** The same index, where strings are told apart by these rules. */
     public IndexDefinition withCollation(Collation rules) {
         IndexDefinition collated = new IndexDefinition(
-                name, keyPattern, fields, uniqueness, sparse, hidden, expireAfterSeconds, partialFilter, rules, method);
+                name,
+                keyPattern,
+                fields,
+                uniqueness,
+                sparse,
+                hidden,
+                expireAfterSeconds,
+                partialFilter,
+                rules,
+                method,
+                listedOptions);
         AccessMethodParser.checkOptions(collated);
         return collated;
     }
@@ -160,7 +175,8 @@ public record IndexDefinition(
                 expireAfterSeconds,
                 partialFilter,
                 collation,
-                method);
+                method,
+                listedOptions);
     }
 
     /** The same index, hidden from the planner or not. */
@@ -175,19 +191,40 @@ public record IndexDefinition(
                 expireAfterSeconds,
                 partialFilter,
                 collation,
-                method);
+                method,
+                listedOptions);
     }
 
     /** The same index that demands something else of keys. */
     public IndexDefinition withUniqueness(Uniqueness next) {
         return new IndexDefinition(
-                name, keyPattern, fields, next, sparse, hidden, expireAfterSeconds, partialFilter, collation, method);
+                name,
+                keyPattern,
+                fields,
+                next,
+                sparse,
+                hidden,
+                expireAfterSeconds,
+                partialFilter,
+                collation,
+                method,
+                listedOptions);
     }
 
     /** The same index whose documents expire, after so many seconds, or do not. */
     public IndexDefinition withExpireAfterSeconds(OptionalLong seconds) {
         return new IndexDefinition(
-                name, keyPattern, fields, uniqueness, sparse, hidden, seconds, partialFilter, collation, method);
+                name,
+                keyPattern,
+                fields,
+                uniqueness,
+                sparse,
+                hidden,
+                seconds,
+                partialFilter,
+                collation,
+                method,
+                listedOptions);
     }
 
     /** Whether two definitions are the same index apart from the name. */

@@ -192,7 +192,17 @@ final class IndexParser {
         RawDocument shown = method instanceof AccessMethod.Text ? withTextField(pattern) : pattern;
         Uniqueness uniqueness = unique ? Uniqueness.UNIQUE : prepared ? Uniqueness.PREPARED : Uniqueness.NONE;
         return checked(new IndexDefinition(
-                name, shown, fields, uniqueness, sparse, hidden, expire, partial, collation, method));
+                name,
+                shown,
+                fields,
+                uniqueness,
+                sparse,
+                hidden,
+                expire,
+                partial,
+                collation,
+                method,
+                listedOptions(spec)));
     }
 
     private static boolean isId(List<IndexField> fields) {
@@ -255,7 +265,8 @@ final class IndexParser {
                     OptionalLong.empty(),
                     Optional.empty(),
                     index.collation(),
-                    index.method());
+                    index.method(),
+                    RawDocument.EMPTY);
         }
         if (index.name().equals("_id_")) {
             throw BAD_VALUE.because(
@@ -280,6 +291,9 @@ final class IndexParser {
     }
 
     private static boolean flag(String name, BsonValue value) {
+        if (value.isNull()) {
+            return false; // Object mappers send null for options that are not set.
+        }
         if (!value.isBoolean() && !Values.isNumber(value)) {
             throw TYPE_MISMATCH.because(
                     "The field '%s' has value %s, which is not convertible to bool", name, Values.show(value));
@@ -323,5 +337,18 @@ final class IndexParser {
             throw TYPE_MISMATCH.because("The field 'collation' must be a non-empty object");
         }
         return Collation.parse(value.asDocument());
+    }
+
+    private static RawDocument listedOptions(RawDocument spec) {
+        RawBuilder listed = new RawBuilder(32);
+        BsonValue background = spec.get("background");
+        if (background != null && (background.isBoolean() || Values.isNumber(background))) {
+            listed.put("background", Values.isTrue(background));
+        }
+        BsonValue sparse = spec.get("sparse");
+        if (sparse != null && !sparse.isNull() && !Values.isTrue(sparse)) {
+            listed.put("sparse", false);
+        }
+        return listed.build();
     }
 }

@@ -7,11 +7,13 @@ import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 
@@ -33,16 +35,19 @@ public final class EventPipeline {
 
     private final Pipeline stages;
     private final boolean splits;
+    private final Optional<RequiredPreImages> preImages;
     private final RunContext context;
     private final BiFunction<RawDocument, Integer, RawDocument> fragmentId;
 
     private EventPipeline(
             Pipeline stages,
             boolean splits,
+            Optional<RequiredPreImages> preImages,
             RunContext context,
             BiFunction<RawDocument, Integer, RawDocument> fragmentId) {
         this.stages = stages;
         this.splits = splits;
+        this.preImages = preImages;
         this.context = context;
         this.fragmentId = fragmentId;
     }
@@ -55,6 +60,7 @@ public final class EventPipeline {
      */
     public static EventPipeline parse(
             List<RawDocument> stages,
+            boolean requiresPreImages,
             Variables variables,
             RunContext context,
             BiFunction<RawDocument, Integer, RawDocument> fragmentId) {
@@ -65,15 +71,24 @@ public final class EventPipeline {
             if (name.equals(SPLIT)) {
                 throw ILLEGAL_OPERATION.because("%s must be the last stage in the pipeline", SPLIT);
             }
+            if (!Pipeline.names().contains(name)) {
+                throw ErrorCode.UNRECOGNIZED_STAGE.because("Unrecognized pipeline stage name: '%s'", name);
+            }
             if (!ALLOWED.contains(name)) {
                 throw ILLEGAL_OPERATION.because("%s is not permitted in a $changeStream pipeline", name);
             }
         }
-        return new EventPipeline(Pipeline.parse(each, variables), splits, context, fragmentId);
+        return new EventPipeline(
+                Pipeline.parse(each, variables),
+                splits,
+                requiresPreImages ? Optional.of(new RequiredPreImages(each, variables)) : Optional.empty(),
+                context,
+                fragmentId);
     }
 
     /** What the stages make of an event: nothing, itself changed, or its fragments. */
     public List<RawDocument> apply(RawDocument event) {
+        preImages.ifPresent(required -> required.check(event, context));
         try (DocumentStream stream = stages.open(DocumentStream.of(List.of(event)), context)) {
             RawDocument left = stream.next();
             if (left == null) {

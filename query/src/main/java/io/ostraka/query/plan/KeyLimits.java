@@ -60,7 +60,9 @@ public record KeyLimits(Optional<RawDocument> min, Optional<RawDocument> max) {
         Collation collation = index.collation();
         RawCursor value = limit.get().cursor();
         for (IndexField field : index.fields()) {
-            if (!value.next() || !field.isValue() || !field.path().text().equals(value.name())) {
+            if (!value.next()
+                    || !(field.isValue() || field.isHashed())
+                    || !field.path().text().equals(value.name())) {
                 throw differs(limit.get(), index);
             }
             key.add(collation.fold(value.copy()), field.isDescending());

@@ -19,6 +19,7 @@ import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.request.CappedRequest;
+import io.ostraka.wire.request.CollectionUuid;
 import io.ostraka.wire.request.CreateRequest;
 import io.ostraka.wire.request.RenameRequest;
 import java.util.List;
@@ -78,7 +79,7 @@ final class CollectionCommands {
     }
 
     private static Namespace named(Fields fields) {
-        fields.value("collectionUUID");
+        CollectionUuid.parse(fields);
         return new Namespace(fields.database(), fields.collection());
     }
 
@@ -138,6 +139,7 @@ final class CollectionCommands {
         try {
             return services.retry().run(namespace, operation, routing -> {
                 if (routing.isNowhere()) {
+                    CollectionUuid.checkMissingDatabase(operation, namespace);
                     return RawDocument.EMPTY;
                 }
                 if (routing.table().isEmpty()) {
@@ -158,7 +160,11 @@ final class CollectionCommands {
 
     private boolean dropTracked(Namespace namespace, Operation operation) {
         BsonDocument reply = services.config()
-                .order(new BsonDocument("_configsvrDropCollection", new BsonString(namespace.toString())), operation);
+                .order(
+                        CollectionUuid.forward(
+                                operation,
+                                new BsonDocument("_configsvrDropCollection", new BsonString(namespace.toString()))),
+                        operation);
         services.cache().forget(namespace);
         return reply.getBoolean("dropped", BsonBoolean.FALSE).getValue();
     }
@@ -215,7 +221,7 @@ final class CollectionCommands {
         BsonDocument order = new BsonDocument("_configsvrRenameCollection", new BsonString(from.toString()))
                 .append("to", new BsonString(to.toString()))
                 .append("dropTarget", BsonBoolean.valueOf(dropTarget));
-        BsonDocument reply = services.config().order(order, operation);
+        BsonDocument reply = services.config().order(CollectionUuid.forward(operation, order), operation);
         services.cache().forget(from);
         services.cache().forget(to);
         return reply.getBoolean("renamed", BsonBoolean.FALSE).getValue();

@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.pipeline.EventPipeline;
 import io.ostraka.query.run.DocumentStream;
@@ -56,9 +57,10 @@ final class WatchOnCluster {
                 false);
         List<RawDocument> stages =
                 request.pipeline().subList(1, request.pipeline().size());
-        RunContext context = services.context(operation.unhurried());
+        RunContext context = services.context(operation.unhurried()).with(Collation.of(request.collation()));
         EventPipeline rest = EventPipeline.parse(
                 stages,
+                watched.before() == ChangeStreamRequest.Before.REQUIRED,
                 Variables.of(request.let(), context),
                 context,
                 (id, fragment) -> ResumeToken.of(id).fragment(fragment).toRaw());

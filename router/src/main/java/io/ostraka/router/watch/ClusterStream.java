@@ -48,6 +48,8 @@ public final class ClusterStream implements OpenCursor {
     private ResumeToken reached;
     private boolean opened;
     private boolean ended;
+    /** An error that is reported after the events that preceded it. */
+    private Optional<CommandException> deferred = Optional.empty();
 
     /**
      * @param feeds one of each shard, and one of the list of shards
@@ -71,8 +73,16 @@ public final class ClusterStream implements OpenCursor {
     @Override
     public boolean fill(BatchReply batch, Operation asked) {
         try {
+            if (deferred.isPresent()) {
+                throw deferred.get();
+            }
             return filled(batch, asked);
         } catch (CommandException failed) {
+            if (batch.count() > 0) {
+                deferred = Optional.of(failed);
+                batch.with("postBatchResumeToken", reached.toRaw().toBson());
+                return false;
+            }
             throw ResumableErrors.isResumable(failed) ? failed.labelled("ResumableChangeStreamError") : failed;
         }
     }

@@ -196,7 +196,12 @@ public final class OpenStreams {
                 while (option.next()) {
                     // Documents that may have moved are looked up here.
                     boolean here = finishedHere && option.nameEquals("fullDocument");
-                    if (!here && !PLACES.contains(option.name())) {
+                    if (finishedHere
+                            && option.nameEquals("fullDocumentBeforeChange")
+                            && option.string().equals("required")) {
+                        // Only the router's stages can tell whether the event is wanted.
+                        options.put(option.name(), "whenAvailable");
+                    } else if (!here && !PLACES.contains(option.name())) {
                         options.element(option);
                     }
                 }

@@ -15,6 +15,7 @@ import io.ostraka.router.gather.TargetCounters;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.command.RetryLabels;
+import io.ostraka.wire.request.CollectionUuid;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -112,6 +113,9 @@ public final class BatchWriter {
 
     /** A database may be dropped at any time; what makes documents makes it again. */
     private Routing located(Routing found) {
+        if (found.isNowhere()) {
+            CollectionUuid.checkMissingDatabase(operation, namespace);
+        }
         return statements.create() ? services.cache().orCreated(found, operation) : found;
     }
 

@@ -13,8 +13,10 @@ import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.CollectionUuid;
 import java.util.List;
 import java.util.Optional;
+import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
@@ -73,6 +75,9 @@ final class ChangeCollectionCommand {
                 .filter(found -> found.generation().equals(request.generation))
                 .orElseThrow(
                         () -> STALE_CONFIG.because("'%s' was sharded anew or dropped meanwhile", request.namespace));
+        if (request.command.get(CollectionUuid.FIELD) instanceof BsonBinary uuid) {
+            Existing.checkUuid(services, request.namespace, Optional.of(uuid.asUuid()), operation);
+        }
         boolean aborted = request.command.getFirstKey().equals("dropIndexes")
                 && services.driver().abortBuild(request.namespace, request.dropped(), operation.deadline());
         try {

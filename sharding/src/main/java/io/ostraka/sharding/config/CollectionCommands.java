@@ -19,9 +19,11 @@ import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.CollectionUuid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -52,15 +54,16 @@ final class CollectionCommands {
                 InternalCommand.of(
                         "_configsvrDropCollection",
                         Needs.Kind.WRITE,
-                        fields -> Namespace.parse(fields.ownString()),
-                        (namespace, operation) ->
-                                new BsonDocument("dropped", BsonBoolean.valueOf(drop(namespace, operation)))),
+                        CollectionCommands::source,
+                        (namespace, operation) -> new BsonDocument(
+                                "dropped",
+                                BsonBoolean.valueOf(drop(namespace, CollectionUuid.of(operation), operation)))),
                 InternalCommand.of("_configsvrDropDatabase", Needs.Kind.WRITE, Fields::ownString, this::dropDatabase),
                 InternalCommand.of(
                         "_configsvrRenameCollection",
                         Needs.Kind.WRITE,
                         fields -> new RenameRequest(
-                                Namespace.parse(fields.ownString()),
+                                source(fields),
                                 Namespace.parse(fields.requiredString("to")),
                                 fields.bool("dropTarget", false)),
                         this::rename),
@@ -91,12 +94,14 @@ final class CollectionCommands {
                 .next();
     }
 
-    private boolean drop(Namespace namespace, Operation operation) {
+    private boolean drop(Namespace namespace, Optional<UUID> expected, Operation operation) {
+        Existing.checkUuid(services, namespace, expected, operation);
         new Copies(services).endBefore(namespace, operation);
         Optional<CollectionRow> row = services.catalog().collection(namespace);
         if (row.isEmpty()) {
             return false;
         }
+        checkNotReplaced(row.get(), expected);
         services.log("dropCollection.start", namespace.toString(), new BsonDocument());
         services.driver()
                 .run(new DropCollection(namespace, row.get().uuid(), shards(owner(namespace))), operation.deadline());
@@ -105,12 +110,12 @@ final class CollectionCommands {
                 .filter(now -> now.formerly().contains(new BsonBinary(row.get().uuid())))
                 .isPresent();
         // A copy that was begun just then has become the collection, which is still there.
-        return !wasCopied || drop(namespace, operation);
+        return !wasCopied || drop(namespace, expected, operation);
     }
 
     private BsonDocument dropDatabase(String database, Operation operation) {
         for (CollectionRow row : services.catalog().collections(Optional.of(database))) {
-            drop(row.namespace(), operation);
+            drop(row.namespace(), Optional.empty(), operation);
         }
         Optional<DatabaseRow> row = services.catalog().database(database);
         if (row.isEmpty()) {
@@ -121,9 +126,11 @@ final class CollectionCommands {
     }
 
     private BsonDocument rename(RenameRequest request, Operation operation) {
+        Existing.checkUuid(services, request.from, CollectionUuid.of(operation), operation);
         new Copies(services).endBefore(request.from, operation);
         Optional<CollectionRow> from = services.catalog().collection(request.from);
         Optional<CollectionRow> to = services.catalog().collection(request.to);
+        from.ifPresent(row -> checkNotReplaced(row, CollectionUuid.of(operation)));
         if (from.isEmpty() && to.isEmpty()) {
             return new BsonDocument("renamed", BsonBoolean.FALSE);
         }
@@ -137,7 +144,7 @@ final class CollectionCommands {
             throw NAMESPACE_EXISTS.because("target namespace exists: %s", request.to);
         }
         if (from.isEmpty()) {
-            boolean ignored = drop(request.to, operation);
+            boolean ignored = drop(request.to, Optional.empty(), operation);
             return new BsonDocument("renamed", BsonBoolean.FALSE);
         }
         if (!request.from.database().equals(request.to.database())) {
@@ -176,5 +183,17 @@ final class CollectionCommands {
             throw NAMESPACE_NOT_SHARDED.because("Collection '%s' is not sharded", request.namespace);
         }
         return new BsonDocument();
+    }
+
+    private static Namespace source(Fields fields) {
+        CollectionUuid.parse(fields);
+        return Namespace.parse(fields.ownString());
+    }
+
+    /** Checks the catalog entry that the coordinator will act on, which may be newer than the one checked first. */
+    private static void checkNotReplaced(CollectionRow row, Optional<UUID> expected) {
+        if (expected.isPresent() && !expected.get().equals(row.uuid())) {
+            throw CollectionUuid.mismatch(row.namespace(), expected.get(), Optional.empty());
+        }
     }
 }

@@ -5,9 +5,11 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.sharding.catalog.CollectionRow;
-import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.CollectionUuid;
 import java.util.Optional;
+import java.util.UUID;
+import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
@@ -18,6 +20,7 @@ final class Existing {
 
     /** @throws io.ostraka.core.error.CommandException 118 if the collection is not sharded; 26 if there is none */
     static CollectionRow sharded(ConfigServices services, Namespace namespace, Operation operation) {
+        checkUuid(services, namespace, CollectionUuid.of(operation), operation);
         Optional<CollectionRow> row = services.catalog().collection(namespace);
         if (row.isPresent() && !row.get().isUnsplittable()) {
             return row.get();
@@ -31,14 +34,46 @@ final class Existing {
 
     /** Whether a collection that is not tracked exists, or a view: such are on their database's primary. */
     static boolean isOnPrimary(ConfigServices services, Namespace namespace, Operation operation) {
-        Optional<DatabaseRow> database = services.catalog().database(namespace.database());
-        if (database.isEmpty()) {
-            return false;
+        return findOnPrimary(
+                        services,
+                        namespace.database(),
+                        new BsonDocument("name", new BsonString(namespace.collection())),
+                        operation)
+                .isPresent();
+    }
+
+    /** Enforces the {@code collectionUUID} option for a tracked or untracked collection. */
+    static void checkUuid(ConfigServices services, Namespace namespace, Optional<UUID> expected, Operation operation) {
+        if (expected.isEmpty()) {
+            return;
         }
+        UUID uuid = expected.get();
+        Optional<Namespace> actual = services.catalog().collections(Optional.of(namespace.database())).stream()
+                .filter(row -> row.uuid().equals(uuid))
+                .map(CollectionRow::namespace)
+                .findFirst()
+                .or(() -> findOnPrimary(
+                                services,
+                                namespace.database(),
+                                new BsonDocument("info.uuid", new BsonBinary(uuid)),
+                                operation)
+                        .filter(found -> services.catalog().collection(found).isEmpty()));
+        if (!actual.equals(Optional.of(namespace))) {
+            throw CollectionUuid.mismatch(namespace, uuid, actual);
+        }
+    }
+
+    private static Optional<Namespace> findOnPrimary(
+            ConfigServices services, String database, BsonDocument filter, Operation operation) {
         BsonDocument list = new BsonDocument("listCollections", new BsonInt32(1))
-                .append("filter", new BsonDocument("name", new BsonString(namespace.collection())))
-                .append("$db", new BsonString(namespace.database()));
-        BsonDocument reply = services.shards().call(database.get().primary(), list, operation.deadline());
-        return !reply.getDocument("cursor").getArray("firstBatch").isEmpty();
+                .append("filter", filter)
+                .append("$db", new BsonString(database));
+        return services.catalog()
+                .database(database)
+                .map(row -> services.shards().call(row.primary(), list, operation.deadline()))
+                .flatMap(reply -> reply.getDocument("cursor").getArray("firstBatch").stream()
+                        .findFirst())
+                .map(found -> new Namespace(
+                        database, found.asDocument().getString("name").getValue()));
     }
 }

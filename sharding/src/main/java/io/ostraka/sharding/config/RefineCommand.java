@@ -13,6 +13,7 @@ import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.CollectionUuid;
 import org.bson.BsonDocument;
 
 /**
@@ -44,7 +45,7 @@ final class RefineCommand implements Command<RefineCommand.Request> {
 
     @Override
     public Request parse(Fields fields) {
-        fields.value("collectionUUID");
+        CollectionUuid.parse(fields);
         return new Request(
                 Namespace.parse(fields.ownString()),
                 ShardKey.parse(fields.requiredDocument("key")),

@@ -12,6 +12,7 @@ import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.CollectionUuid;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonBoolean;
@@ -98,7 +99,7 @@ final class ReshardCommands {
                 && !new BsonString("simple").equals(collation.get().get("locale"))) {
             throw BAD_VALUE.because("The collation for reshardCollection must be {locale: 'simple'}");
         }
-        fields.value("collectionUUID");
+        CollectionUuid.parse(fields);
         fields.value("reshardingUUID");
         ShardKey key = ShardKey.parse(fields.requiredDocument("key"));
         return new Request(

@@ -22,6 +22,7 @@ import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.CollectionUuid;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,7 +124,7 @@ final class ShardCollectionCommand implements Command<ShardCollectionCommand.Req
                 && !new BsonString("simple").equals(collation.get().get("locale"))) {
             throw BAD_VALUE.because("The collation for shardCollection must be {locale: 'simple'}");
         }
-        fields.value("collectionUUID");
+        CollectionUuid.parse(fields);
         return new Request(
                 Namespace.parse(fields.ownString()),
                 ShardKey.parse(fields.requiredDocument("key")),
@@ -139,6 +140,7 @@ final class ShardCollectionCommand implements Command<ShardCollectionCommand.Req
     @Override
     public RawDocument run(Request request, Operation operation) {
         for (int begun = 1; ; begun++) {
+            Existing.checkUuid(services, request.namespace, CollectionUuid.of(operation), operation);
             Optional<CollectionRow> existing = services.catalog().collection(request.namespace);
             try {
                 return once(request, existing, operation);

@@ -260,7 +260,7 @@ public final class ShardCollection implements Coordinator {
                 yield List.of(new Effect.Call("participants", commands));
             }
             case COMMIT -> List.of(new Effect.Track("commit", primary(), row(), chunks(), details()));
-            case RELEASE -> List.of(new Effect.Call("release", releases()));
+            case RELEASE -> List.of(new Effect.Call("release", releasesWithEvent()));
             case ABORT -> List.of(new Effect.Call("abort", releases()));
         };
     }
@@ -317,5 +317,21 @@ public final class ShardCollection implements Coordinator {
         return new BsonDocument("shardKey", request.key.toBson())
                 .append("numChunks", new BsonInt32(parts().size()))
                 .append("primary", new BsonString(primary().name()));
+    }
+
+    /** Asks the primary shard to log the change event. It travels as a comment, which older shards accept and ignore. */
+    private Map<ShardId, BsonDocument> releasesWithEvent() {
+        Map<ShardId, BsonDocument> commands = releases();
+        if (!request.unsplittable) {
+            BsonDocument description = new BsonDocument("shardKey", request.key.pattern())
+                    .append("unique", BsonBoolean.valueOf(request.unique))
+                    .append("presplitHashedZones", BsonBoolean.valueOf(request.presplit))
+                    .append("capped", BsonBoolean.FALSE);
+            commands.get(primary())
+                    .append(
+                            "comment",
+                            new BsonDocument(TYPE, description).append("collectionUUID", prepared.get("uuid")));
+        }
+        return commands;
     }
 }

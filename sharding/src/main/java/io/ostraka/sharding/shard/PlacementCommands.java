@@ -309,6 +309,13 @@ public final class PlacementCommands {
     }
 
     private BsonDocument refresh(RefreshRequest request, Operation operation) {
+        if (operation.options().comment().orElse(null) instanceof BsonDocument event) {
+            // Logged before writes resume, so that the shardCollection event precedes theirs.
+            member.transact(List.of(), List.of(), operation, evaluation -> {
+                evaluation.noop(request.namespace, event);
+                return null;
+            });
+        }
         if (request.release) {
             preparation.end(request.namespace);
         }

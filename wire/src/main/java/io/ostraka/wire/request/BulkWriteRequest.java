@@ -11,10 +11,13 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.wire.command.Fields;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.UUID;
+import org.bson.BsonBinary;
 
 /**
  * {@code bulkWrite}: inserts, updates and deletes of several collections in one command.
@@ -29,7 +32,8 @@ public record BulkWriteRequest(
         boolean errorsOnly,
         Bypass bypass,
         Optional<RawDocument> let,
-        OptionalInt batchSize) {
+        OptionalInt batchSize,
+        Map<Namespace, UUID> collectionUuids) {
     /** What a cursor of results names. */
     public static final String NAMESPACE = "admin.$cmd.bulkWrite";
 
@@ -78,7 +82,8 @@ public record BulkWriteRequest(
         if (!fields.database().equals("admin")) {
             throw UNAUTHORIZED.because("bulkWrite may only be run against the admin database.");
         }
-        List<Namespace> namespaces = namespaces(fields);
+        Map<Namespace, UUID> uuids = new HashMap<>();
+        List<Namespace> namespaces = namespaces(fields, uuids);
         List<RawDocument> sent = fields.requiredDocuments("ops");
         Batches.check("bulkWrite", "ops", sent);
         List<Op> ops = new ArrayList<>();
@@ -91,7 +96,8 @@ public record BulkWriteRequest(
                 fields.bool("errorsOnly", false),
                 Bypass.parse(fields),
                 fields.document("let"),
-                batchSize(fields));
+                batchSize(fields),
+                uuids);
         if (fields.has("txnNumber") && !fields.has("autocommit")) {
             request.refuseMany();
         }
@@ -122,12 +128,12 @@ public record BulkWriteRequest(
         }
     }
 
-    private static List<Namespace> namespaces(Fields fields) {
+    private static List<Namespace> namespaces(Fields fields, Map<Namespace, UUID> uuids) {
         List<Namespace> namespaces = new ArrayList<>();
         for (RawDocument info : fields.requiredDocuments("nsInfo")) {
             Fields named = fields.nested("nsInfo", info);
             Namespace namespace = Namespace.parse(named.requiredString("ns"));
-            named.raw("collectionUUID");
+            CollectionUuid.parse(named).ifPresent(uuid -> uuids.put(namespace, uuid));
             QueryableEncryption.refuse(named, "encryptionInformation");
             named.raw("shardVersion");
             named.raw("databaseVersion");
@@ -231,6 +237,9 @@ public record BulkWriteRequest(
         }
         if (run.kind != Kind.INSERT) {
             let.ifPresent(variables -> words.put("let", variables));
+        }
+        if (collectionUuids.containsKey(run.namespace)) {
+            words.put(CollectionUuid.FIELD, new BsonBinary(collectionUuids.get(run.namespace)));
         }
         return words.build();
     }

@@ -11,13 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.UUID;
 import org.bson.BsonType;
 
 /**
  * {@code collMod}.
  *
- * @param collectionUuid which collection of the name it must be
  * @param index the index to be changed
  * @param validator of the collection from now on; an empty one demands nothing
  * @param cappedSize bytes a capped collection may have from now on
@@ -31,7 +29,7 @@ import org.bson.BsonType;
 public record CollModRequest(
         String database,
         String collection,
-        Optional<UUID> collectionUuid,
+
         Optional<Index> index,
         Optional<RawDocument> validator,
         Optional<String> validationLevel,
@@ -100,10 +98,10 @@ public record CollModRequest(
 
     public static CollModRequest parse(Fields fields) {
         fields.raw("timeseriesBucketsMayHaveMixedSchemaData"); // measurements are kept one by one
+        CollectionUuid.parse(fields);
         CollModRequest request = new CollModRequest(
                 fields.database(),
                 fields.collection(),
-                fields.value("collectionUUID").map(uuid -> uuid.asBinary().asUuid()),
                 fields.document("index").map(index -> Index.parse(fields.nested("index", index))),
                 fields.document("validator"),
                 level(fields),

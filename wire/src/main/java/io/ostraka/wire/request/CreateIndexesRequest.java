@@ -22,6 +22,7 @@ public record CreateIndexesRequest(
     }
 
     public static CreateIndexesRequest parse(Fields fields) {
+        CollectionUuid.parse(fields);
         fields.raw("commitQuorum"); // an index is ready on all members in the same log entry
         fields.raw("v");
         return new CreateIndexesRequest(

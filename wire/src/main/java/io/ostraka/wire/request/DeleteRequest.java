@@ -57,6 +57,7 @@ public record DeleteRequest(
     }
 
     public static DeleteRequest parse(Fields fields) {
+        CollectionUuid.parse(fields);
         List<Statement> statements = new ArrayList<>();
         for (RawDocument raw : fields.requiredDocuments("deletes")) {
             statements.add(Statement.parse(fields.nested("deletes", raw), raw));

@@ -27,6 +27,7 @@ public record DropIndexesRequest(String database, String collection, Which which
     }
 
     public static DropIndexesRequest parse(Fields fields) {
+        CollectionUuid.parse(fields);
         return new DropIndexesRequest(fields.database(), fields.collection(), which(fields));
     }
 

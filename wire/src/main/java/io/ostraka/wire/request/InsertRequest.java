@@ -18,6 +18,7 @@ public record InsertRequest(
     }
 
     public static InsertRequest parse(Fields fields) {
+        CollectionUuid.parse(fields);
         QueryableEncryption.refuse(fields, "encryptionInformation");
         return new InsertRequest(
                 fields.database(),

@@ -27,7 +27,7 @@ public record RenameRequest(String from, String to, boolean dropTarget) {
 
     public static RenameRequest parse(Fields fields) {
         fields.raw("stayTemp");
-        fields.raw("collectionUUID");
+        CollectionUuid.parse(fields);
         return new RenameRequest(fields.ownString(), fields.requiredString("to"), fields.bool("dropTarget", false));
     }
 }

@@ -88,6 +88,7 @@ public record UpdateRequest(
     }
 
     public static UpdateRequest parse(Fields fields) {
+        CollectionUuid.parse(fields);
         List<Statement> statements = new ArrayList<>();
         for (RawDocument raw : fields.requiredDocuments("updates")) {
             statements.add(Statement.parse(fields.nested("updates", raw), raw));

@@ -101,10 +101,8 @@ public record ChangeStreamRequest(
                     }
                     start = Optional.of(ResumeToken.highWater(time.getValue() - 1));
                 }
-                case "showExpandedEvents" ->
-                    expanded = value.isBoolean() && value.asBoolean().getValue();
-                case "allChangesForCluster" ->
-                    all = value.isBoolean() && value.asBoolean().getValue();
+                case "showExpandedEvents" -> expanded = flag(option.getKey(), value);
+                case "allChangesForCluster" -> all = flag(option.getKey(), value);
                 default -> {
                     if (!ofCluster || !option.getKey().equals(SHARD) || !value.isString()) {
                         throw IDL_UNKNOWN_FIELD.because(
@@ -165,5 +163,12 @@ public record ChangeStreamRequest(
                 ? !OWN.contains(namespace.database())
                 : namespace.database().equals(database.get());
         return ofDatabase && !namespace.collection().startsWith("system.");
+    }
+
+    private static boolean flag(String name, BsonValue value) {
+        if (!value.isBoolean() && !value.isNull()) {
+            throw TYPE_MISMATCH.because("BSON field '$changeStream.%s' must be a boolean", name);
+        }
+        return value.isBoolean() && value.asBoolean().getValue();
     }
 }
