@@ -1,0 +1,36 @@
+package io.ostraka.acceptance.reference;
+
+import java.util.Set;
+import org.bson.BsonDocument;
+
+/** Deletes, multi-updates and findAndModify, selected by arbitrary filters. */
+final class SelectedWriteFamily implements Family {
+    @Override
+    public Case generate(Draw random, Draw shared) {
+        String filter = Conditions.filter(random, 1);
+        BsonDocument command = switch (random.below(4)) {
+            case 0 -> Draw.document("{delete: '@coll', deletes: [{q: %s, limit: 0}]}", filter);
+            case 1 ->
+                Draw.document(
+                        "{update: '@coll', updates: [{q: %s, u: {$inc: {n: 1}, $unset: {a: 1}}, multi: true}]}",
+                        filter);
+            default ->
+                Draw.document(
+                        "{%s: '@coll', query: %s, sort: {_id: %s}, fields: %s, %s}",
+                        random.word("findAndModify findandmodify"),
+                        random.pick(filter, "{}"),
+                        random.word("1 -1"),
+                        ProjectionFamily.projection(random),
+                        random.percent(30)
+                                ? "remove: true"
+                                : "update: " + Updates.any(random) + ", new: " + random.percent(50));
+        };
+        return Conditions.anyLayout(
+                shared, Case.of(Documents.collection(random, 6), command).with(Case.Trait.WRITES));
+    }
+
+    @Override
+    public boolean shrinks(String field) {
+        return !Set.of("_id", "sort", "multi").contains(field);
+    }
+}

@@ -1,0 +1,24 @@
+package io.ostraka.acceptance.reference;
+
+import org.bson.BsonDocument;
+
+/** Sorts with skip and limit. The last key is {@code _id}, so the order is total. */
+final class SortFamily implements Family {
+    @Override
+    public Case generate(Draw random, Draw shared) {
+        String keys = random.join(
+                1, random.percent(25) ? 2 : 1, () -> "'" + Documents.path(random) + "': " + random.word("1 -1"));
+        BsonDocument command = Draw.document(
+                "{find: '@coll', filter: {%s}, sort: {%s, _id: 1}, skip: %s, limit: %s}",
+                random.maybe(30, "'" + Documents.path(random) + "': {$gte: 1}"),
+                keys,
+                random.word("0 0 2"),
+                random.word("0 0 1 3"));
+        return Conditions.anyLayout(shared, Case.of(Documents.collection(shared, 8), command));
+    }
+
+    @Override
+    public boolean shrinks(String field) {
+        return !field.equals("_id") && !field.equals("sort");
+    }
+}

@@ -1,0 +1,25 @@
+package io.ostraka.acceptance.reference;
+
+import java.util.List;
+
+/** Upserts into an empty collection, which build their document from the filter. */
+final class UpsertFamily implements Family {
+    @Override
+    public Case generate(Draw random, Draw shared) {
+        String filter = random.percent(50)
+                ? Conditions.filter(random, 1)
+                : "{"
+                        + random.join(
+                                0,
+                                3,
+                                () -> "'" + random.pick(Documents.path(random), random.word("_id _id _id.x d e"))
+                                        + "': " + Documents.value(random, 1))
+                        + random.maybe(3, " $expr: {$eq: ['$a', 1]}") + "}";
+        return Case.of(
+                        List.of(),
+                        Draw.document(
+                                "{update: '@coll', updates: [{q: %s, u: %s, upsert: true}], writeConcern: {w: 1}}",
+                                filter, Updates.any(random)))
+                .with(Case.Trait.WRITES);
+    }
+}
