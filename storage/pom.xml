@@ -7,7 +7,7 @@
   <artifactId>ostraka-storage</artifactId>
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-core</artifactId></dependency>
-    <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version><classifier>linux64</classifier></dependency>
+    <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>
 </project>

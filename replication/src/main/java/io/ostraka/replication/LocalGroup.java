@@ -29,7 +29,7 @@ public final class LocalGroup implements ReplicaGroup {
     private final AtomicReference<Leadership> leadership = new AtomicReference<>();
     private final Thread thread;
     private LogPosition position;
-    private volatile RuntimeException failure;
+    private volatile Throwable failure;
     private boolean closed;
 
     private LocalGroup(String name, ReplicatedState state, ReplicationLimits limits) {
@@ -37,7 +37,11 @@ public final class LocalGroup implements ReplicaGroup {
         this.limits = limits;
         queue = new ProposalQueue(limits);
         position = state.applied();
-        thread = Thread.ofPlatform().daemon().name("apply-" + name).unstarted(this::run);
+        thread = Thread.ofPlatform()
+                .daemon()
+                .name("apply-" + name)
+                .uncaughtExceptionHandler((_, cause) -> failure = cause)
+                .unstarted(this::run);
     }
 
     /**
@@ -69,7 +73,7 @@ public final class LocalGroup implements ReplicaGroup {
                     "the write needs %d bytes in the log; the most is %d. Write fewer or smaller documents at once.",
                     pending.bytes(), limits.proposalBytes()));
         }
-        if (queue.isFull()) {
+        if (queue.isFull(pending)) {
             return refused(TEMPORARILY_UNAVAILABLE.because("too many writes wait for the disk; try again"));
         }
         synchronized (this) {
@@ -106,6 +110,11 @@ public final class LocalGroup implements ReplicaGroup {
         return queue.size();
     }
 
+    @Override
+    public Optional<Throwable> failure() {
+        return Optional.ofNullable(failure);
+    }
+
     private void run() {
         List<ProposalQueue.Pending> batch = new ArrayList<>();
         boolean last = false;
@@ -135,7 +144,7 @@ public final class LocalGroup implements ReplicaGroup {
         }
         try {
             state.apply(entries);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             LOG.error("storage failed; this member takes no more writes until it is started again", e);
             failure = e;
             Leadership over = leadership.getAndSet(null);

@@ -1,8 +1,10 @@
 package io.ostraka.replication;
 
+import io.ostraka.core.memory.MemoryBudget;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +33,9 @@ public final class ProposalQueue {
     private final LinkedBlockingQueue<Item> queue = new LinkedBlockingQueue<>();
     private final ReplicationLimits limits;
 
+    /** Requests reserve memory for their proposals, but a proposal can outlive a request that timed out. */
+    private final AtomicLong queuedBytes = new AtomicLong();
+
     public ProposalQueue(ReplicationLimits limits) {
         this.limits = limits;
     }
@@ -40,11 +45,14 @@ public final class ProposalQueue {
     }
 
     /** Whether no more may wait. */
-    public boolean isFull() {
-        return queue.size() >= limits.waitingProposals();
+    public boolean isFull(Pending next) {
+        return queue.size() >= limits.waitingProposals()
+                || queuedBytes.get() + next.bytes()
+                        > Math.max(limits.proposalBytes(), MemoryBudget.HEAP.capacity() / 2);
     }
 
     public void add(Pending pending) {
+        queuedBytes.addAndGet(pending.bytes());
         queue.add(pending);
     }
 
@@ -68,6 +76,7 @@ public final class ProposalQueue {
                     || queue.peek() instanceof Pending following && bytes + following.bytes() > limits.batchBytes();
             next = full ? null : queue.poll();
         }
+        queuedBytes.addAndGet(-bytes);
         return next instanceof Item.Last;
     }
 

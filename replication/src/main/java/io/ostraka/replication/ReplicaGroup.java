@@ -34,6 +34,11 @@ public interface ReplicaGroup extends AutoCloseable {
         return false;
     }
 
+    /** Returns the error that stopped replication on this member. It stays stopped until it is restarted. */
+    default Optional<Throwable> failure() {
+        return Optional.empty();
+    }
+
     /** How many proposals wait for their fate. */
     int waiting();
 

@@ -1,5 +1,6 @@
 package io.ostraka.storage;
 
+import io.ostraka.core.file.Durable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -9,6 +10,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -18,6 +20,13 @@ import java.util.stream.Stream;
  */
 public final class DataFolder implements AutoCloseable {
     private static final String LOCK = "ostraka.lock";
+
+    /** Exists once a store has been created, so that a lost store is not mistaken for a new member. */
+    private static final String STORE_CREATED = "ostraka.created";
+
+    /** Entries that file systems and tools create in an otherwise empty directory. */
+    private static final Set<String> VOLUME_FILES =
+            Set.of("lost+found", ".snapshot", ".zfs", ".DS_Store", ".gitkeep", ".keep", "System Volume Information");
 
     private final Path path;
     private final FileChannel channel;
@@ -80,10 +89,10 @@ public final class DataFolder implements AutoCloseable {
             return updated;
         }
         try (Stream<Path> files = Files.list(path)) {
-            if (files.anyMatch(file -> !file.getFileName().toString().equals(LOCK)
+            if (files.anyMatch(file -> !VOLUME_FILES.contains(file.getFileName().toString())
                     && !file.getFileName().toString().startsWith("ostraka."))) {
                 throw new FolderRefused("The folder " + path
-                        + " holds files of another program, or its stamp is lost. Choose an empty folder.");
+                        + " holds files of another program, or its ostraka.stamp is missing. Choose an empty folder.");
             }
         }
         Stamp made = fresh.get();
@@ -103,6 +112,38 @@ public final class DataFolder implements AutoCloseable {
 
     public Path path() {
         return path;
+    }
+
+    /**
+     * Opens the store in this directory.
+     *
+     * @param recoverable whether a missing store can be rebuilt from a Raft log
+     */
+    public Engine openStore(StorageResources resources, boolean recoverable) {
+        Path store = path.resolve("db");
+        boolean created = Files.exists(path.resolve(STORE_CREATED));
+        if (created && !recoverable && !Files.exists(store.resolve("CURRENT"))) {
+            throw new FolderRefused(store.resolve("CURRENT") + " is missing. Restore a backup, or empty " + path
+                    + " to start without data.");
+        }
+        Engine engine = Engine.open(store, resources, Engine.Journal.SYNCED);
+        try {
+            if (!created) {
+                Durable.sync(path);
+                Files.writeString(path.resolve(STORE_CREATED), "");
+            }
+            return engine;
+        } catch (IOException e) {
+            engine.close();
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Records that the data may use a newer format, so that older releases refuse to open it. */
+    public synchronized void raiseFormat(int format) {
+        if (format > stamp.format()) {
+            write(new Stamp(format, stamp.program(), stamp.clusterId(), stamp.memberId(), stamp.icu()));
+        }
     }
 
     public Stamp stamp() {
@@ -129,7 +170,10 @@ public final class DataFolder implements AutoCloseable {
         if (stamp.icu().equals(version)) {
             return;
         }
-        Stamp next = new Stamp(stamp.format(), stamp.program(), stamp.clusterId(), stamp.memberId(), version);
+        write(new Stamp(stamp.format(), stamp.program(), stamp.clusterId(), stamp.memberId(), version));
+    }
+
+    private void write(Stamp next) {
         try {
             next.write(path);
         } catch (IOException e) {

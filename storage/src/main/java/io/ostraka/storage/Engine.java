@@ -5,39 +5,32 @@ import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHAN
 
 import io.ostraka.core.error.CommandException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.Checkpoint;
-import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.CompressionType;
-import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.IndexType;
-import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Range;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
 import org.rocksdb.Status;
 import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One open RocksDB database. Safe for many threads. {@link #close} refuses new readers, closes the open ones, and only
  * then the database.
  */
 public final class Engine implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
+
     /** Where what was written is safe when a call returns. */
     public enum Journal {
         /** RocksDB's own log, synced: this database is the only place. */
@@ -46,31 +39,20 @@ public final class Engine implements AutoCloseable {
         ELSEWHERE
     }
 
-    /** RocksDB's objects, together. */
-    private record Opened(
-            RocksDB database,
-            Map<Family, ColumnFamilyHandle> handles,
-            List<ColumnFamilyHandle> allHandles,
-            List<AutoCloseable> options) {
-        void close() throws RocksDBException {
-            allHandles.forEach(ColumnFamilyHandle::close);
-            database.closeE();
-            closeAll(options);
-        }
-    }
-
     private final Path folder;
     private final StorageResources resources;
     private volatile WriteOptions writeOptions;
-    private volatile Opened opened;
+    private volatile StoreHandles opened;
     private final Set<ReadView> views = ConcurrentHashMap.newKeySet();
     // Readers of this lock use the database; its writers close or replace it.
     private final ReentrantReadWriteLock use = new ReentrantReadWriteLock();
     private final IdleWalks idle;
     private final AtomicInteger compactions = new AtomicInteger();
     private volatile boolean closed;
+    private volatile boolean shuttingDown;
+    private volatile StorageFailure failure;
 
-    private Engine(Path folder, StorageResources resources, Opened opened, Journal journal) {
+    private Engine(Path folder, StorageResources resources, StoreHandles opened, Journal journal) {
         this.folder = folder;
         this.resources = resources;
         this.opened = opened;
@@ -84,69 +66,17 @@ public final class Engine implements AutoCloseable {
 
     /** Opens the database in a folder, made if it is not there. The folder is the caller's alone. */
     public static Engine open(Path folder, StorageResources resources, Journal journal) {
-        return new Engine(folder, resources, open(folder, resources), journal);
-    }
-
-    private static Opened open(Path folder, StorageResources resources) {
-        StorageLimits limits = resources.limits();
-        List<AutoCloseable> options = new ArrayList<>();
-        DBOptions databaseOptions = databaseOptions(resources, limits);
-        options.add(databaseOptions);
-        List<ColumnFamilyDescriptor> families = new ArrayList<>();
-        families.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, familyOptions(resources, options)));
-        for (Family family : Family.values()) {
-            families.add(new ColumnFamilyDescriptor(family.label(), familyOptions(resources, options)));
-        }
-        List<ColumnFamilyHandle> all = new ArrayList<>();
         try {
-            Files.createDirectories(folder);
-            RocksDB store = RocksDB.open(databaseOptions, folder.toString(), families, all);
-            Map<Family, ColumnFamilyHandle> handles = new EnumMap<>(Family.class);
-            for (Family family : Family.values()) {
-                handles.put(family, all.get(family.ordinal() + 1));
-            }
-            return new Opened(store, handles, all, options);
-        } catch (RocksDBException | IOException e) {
-            closeAll(options);
-            throw new StorageFailure("the database in " + folder + " cannot be opened", e);
+            FolderCopy.recover(folder);
+        } catch (IOException e) {
+            throw new StorageFailure("Cannot roll back the checkpoint installation in " + folder, e);
         }
-    }
-
-    private static DBOptions databaseOptions(StorageResources resources, StorageLimits limits) {
-        return new DBOptions()
-                .setCreateIfMissing(true)
-                .setCreateMissingColumnFamilies(true)
-                .setAtomicFlush(true)
-                .setWriteBufferManager(resources.writeBuffers())
-                .setMaxBackgroundJobs(limits.backgroundJobs())
-                .setMaxTotalWalSize(limits.journalBytes())
-                .setMaxOpenFiles(256)
-                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-                .setKeepLogFileNum(2)
-                .setStatsDumpPeriodSec(0)
-                .setStatsPersistPeriodSec(0);
-    }
-
-    private static ColumnFamilyOptions familyOptions(StorageResources resources, List<AutoCloseable> options) {
-        BlockBasedTableConfig table = new BlockBasedTableConfig()
-                .setBlockCache(resources.cache())
-                .setFilterPolicy(resources.filter())
-                .setCacheIndexAndFilterBlocks(true)
-                .setPinL0FilterAndIndexBlocksInCache(true)
-                .setIndexType(IndexType.kBinarySearch)
-                .setBlockSize(16 << 10);
-        ColumnFamilyOptions family = new ColumnFamilyOptions()
-                .setTableFormatConfig(table)
-                .setWriteBufferSize(resources.limits().memtableBytes())
-                .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                .setLevelCompactionDynamicLevelBytes(true);
-        options.add(family);
-        return family;
+        return new Engine(folder, resources, StoreHandles.open(folder, resources), journal);
     }
 
     /** What a reader is told whose view was closed under it. */
     CommandException endedError() {
-        return closed
+        return shuttingDown
                 ? INTERRUPTED_AT_SHUTDOWN.because("interrupted at shutdown")
                 : INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
                         "this member's data were replaced by the primary's while they were read; try again");
@@ -182,11 +112,14 @@ public final class Engine implements AutoCloseable {
             check();
             views.forEach(ReadView::close);
             idle.closeAll();
+            closed = true; // Stays set if the replacement fails, so that the closed native handles are never used.
             opened.close();
             FolderCopy.replace(folder, checkpoint);
-            opened = open(folder, resources);
-        } catch (RocksDBException | IOException e) {
-            throw new StorageFailure("the database in " + folder + " could not be replaced", e);
+            opened = StoreHandles.open(folder, resources);
+            closed = false;
+            FolderCopy.commit(folder);
+        } catch (RocksDBException | IOException | StorageFailure e) {
+            throw fail("Cannot install checkpoint " + checkpoint, e);
         } finally {
             use.writeLock().unlock();
         }
@@ -209,7 +142,7 @@ public final class Engine implements AutoCloseable {
             idle.wrote(batch.sizeBytes());
             return opened.database().getLatestSequenceNumber();
         } catch (RocksDBException e) {
-            throw new StorageFailure("a batch could not be written", e);
+            throw fail("Cannot write to the store in " + folder, e);
         } finally {
             use.readLock().unlock();
         }
@@ -254,9 +187,11 @@ public final class Engine implements AutoCloseable {
     /** Copies the database, mostly by links, to a folder that does not exist yet. */
     public void checkpoint(Path folder) {
         use.readLock().lock();
-        try (Checkpoint checkpoint = Checkpoint.create(opened.database())) {
+        try {
             check();
-            checkpoint.createCheckpoint(folder.toString());
+            try (Checkpoint checkpoint = Checkpoint.create(opened.database())) {
+                checkpoint.createCheckpoint(folder.toString());
+            }
         } catch (RocksDBException e) {
             throw new StorageFailure("a checkpoint could not be made", e);
         } finally {
@@ -288,7 +223,7 @@ public final class Engine implements AutoCloseable {
             check();
             opened.database().flush(flush, List.copyOf(opened.handles().values()));
         } catch (RocksDBException e) {
-            throw new StorageFailure("the database could not be flushed", e);
+            throw fail("Cannot flush the store in " + folder, e);
         } finally {
             use.readLock().unlock();
         }
@@ -303,7 +238,7 @@ public final class Engine implements AutoCloseable {
             opened.database().compactRange(handle(family), from, to);
         } catch (RocksDBException e) {
             if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete) {
-                throw new StorageFailure("a range could not be compacted", e);
+                throw fail("Cannot compact the store in " + folder, e);
             }
         } finally {
             compactions.decrementAndGet();
@@ -343,6 +278,22 @@ public final class Engine implements AutoCloseable {
         }
     }
 
+    /** Releases the iterators that were not used since the previous call, and returns their number. */
+    public int releaseIdleIterators() {
+        return views.stream().mapToInt(ReadView::releaseIdleIterators).sum();
+    }
+
+    /** Returns the error after which this store accepts no more writes. */
+    public Optional<Throwable> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    private StorageFailure fail(String operation, Exception cause) {
+        failure = new StorageFailure(operation, cause);
+        StoreIntegrity.recordFailure(folder);
+        return failure;
+    }
+
     /** Views that are open now. */
     public int openViews() {
         return views.size();
@@ -356,6 +307,8 @@ public final class Engine implements AutoCloseable {
 
     @Override
     public void close() {
+        shuttingDown = true;
+        flushForShutdown();
         endCompactions();
         use.writeLock().lock();
         try {
@@ -369,10 +322,24 @@ public final class Engine implements AutoCloseable {
             idle.closeAll();
             writeOptions.close();
             opened.close();
+            if (failure == null) {
+                StoreIntegrity.recordClosed(folder);
+            }
         } catch (RocksDBException e) {
             throw new StorageFailure("the database could not be closed", e);
         } finally {
             use.writeLock().unlock();
+        }
+    }
+
+    /** After a clean shutdown no data depends on the journal. */
+    private void flushForShutdown() {
+        try {
+            if (!closed && failure == null) {
+                flush();
+            }
+        } catch (StorageFailure | CommandException e) {
+            LOG.warn("The flush at shutdown failed; the next start recovers from the journal", e);
         }
     }
 
@@ -385,16 +352,6 @@ public final class Engine implements AutoCloseable {
             }
         } finally {
             use.readLock().unlock();
-        }
-    }
-
-    private static void closeAll(List<AutoCloseable> options) {
-        for (AutoCloseable option : options) {
-            try {
-                option.close();
-            } catch (Exception e) {
-                throw new StorageFailure("native options could not be freed", e);
-            }
         }
     }
 }

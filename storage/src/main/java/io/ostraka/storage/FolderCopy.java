@@ -1,65 +1,66 @@
 package io.ostraka.storage;
 
+import io.ostraka.core.file.Directories;
 import io.ostraka.core.file.Durable;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
-/** Puts a copy of a checkpoint where a database was. */
+/** Replaces a store's directory with a copy of a checkpoint. The previous store is kept until the new one has opened. */
+@NullMarked
 final class FolderCopy {
     private FolderCopy() {}
 
-    /**
-     * After a crash in between there is the old folder, the new one, or none: then the replication log fills it again.
-     *
-     * @param folder the database's, closed
-     * @param checkpoint stays as it is; its table files are linked, as they never change, the rest is copied
-     */
-    static void replace(Path folder, Path checkpoint) throws IOException {
-        Path next = folder.resolveSibling(folder.getFileName() + ".next");
-        delete(next);
+    /** Replaces a closed store. Table files are immutable and therefore linked; other files are copied. */
+    static void replace(Path store, Path checkpoint) throws IOException {
+        StoreIntegrity.check(checkpoint);
+        Path next = sibling(store, ".next");
         Files.createDirectories(next);
-        for (Path file : list(checkpoint)) {
-            Path to = next.resolve(file.getFileName());
-            if (file.getFileName().toString().endsWith(".sst")) {
-                link(file, to);
-            } else if (!file.getFileName().toString().endsWith(".md5")) { // the library's mark of a received file
-                Files.copy(file, to, StandardCopyOption.REPLACE_EXISTING);
-                Durable.sync(to);
+        for (Path file : Directories.list(checkpoint, ".*(?<!\\.md5)")) {
+            Path target = next.resolve(checkpoint.relativize(file));
+            if (!file.toString().endsWith(".sst") || !link(file, target)) {
+                Files.copy(file, target);
+                Durable.sync(target);
             }
         }
-        delete(folder);
-        Files.move(next, folder, StandardCopyOption.ATOMIC_MOVE);
+        Durable.sync(next);
+        rename(store, sibling(store, ".previous"));
+        rename(next, store);
     }
 
-    private static void link(Path file, Path to) throws IOException {
+    /** Deletes the previous store after its replacement has opened. */
+    static void commit(Path store) throws IOException {
+        rename(sibling(store, ".previous"), sibling(store, ".next"));
+        Directories.delete(sibling(store, ".next"));
+    }
+
+    /** Rolls back a replacement that was not committed. Replication repeats it from the checkpoint. */
+    static void recover(Path store) throws IOException {
+        Directories.delete(sibling(store, ".next"));
+        if (Files.exists(sibling(store, ".previous"))) {
+            Directories.delete(store);
+            rename(sibling(store, ".previous"), store);
+        }
+    }
+
+    private static Path sibling(Path store, String suffix) {
+        return store.resolveSibling(store.getFileName() + suffix);
+    }
+
+    private static void rename(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        Durable.sync(to.resolveSibling("."));
+    }
+
+    private static boolean link(Path file, Path target) throws IOException {
         try {
-            Files.createLink(to, file);
-        } catch (UnsupportedOperationException | FileSystemException noLinks) {
-            Files.copy(file, to, StandardCopyOption.REPLACE_EXISTING);
-            Durable.sync(to);
-        }
-    }
-
-    private static List<Path> list(Path folder) throws IOException {
-        try (Stream<Path> files = Files.list(folder)) {
-            return files.filter(Files::isRegularFile).toList();
-        }
-    }
-
-    private static void delete(Path folder) throws IOException {
-        if (!Files.exists(folder)) {
-            return;
-        }
-        try (Stream<Path> entries = Files.walk(folder)) {
-            for (Path entry : entries.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(entry);
-            }
+            Files.createLink(target, file);
+            return true;
+        } catch (UnsupportedOperationException | FileSystemException unsupported) {
+            return false;
         }
     }
 }

@@ -5,6 +5,7 @@ import io.ostraka.core.error.CommandException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -92,9 +93,10 @@ public final class ReadView implements AutoCloseable {
 
     private synchronized Rows walk(Family family, byte[] from, byte[] to, Overlay laidOver) {
         check();
-        Walk walk = Walk.below(database, engine.handle(family), to, snapshot);
+        Supplier<Walk> opener = () -> Walk.below(database, engine.handle(family), to, snapshot);
+        Walk walk = opener.get();
         LaidOver laid = laidOver == null ? null : new LaidOver(walk.iterator(), laidOver.range(family, from, to), from);
-        Rows rows = new Rows(this, walk, from, laid);
+        Rows rows = new Rows(this, walk, from, laid, laid == null ? opener : null);
         open.put(rows, ONCE);
         return rows;
     }
@@ -120,7 +122,7 @@ public final class ReadView implements AutoCloseable {
             walk.close();
             throw failed;
         }
-        Rows rows = new Rows(this, walk, Keys.ofInt(place.number()), null);
+        Rows rows = new Rows(this, walk, Keys.ofInt(place.number()), null, null);
         open.put(rows, Optional.of(place));
         return rows;
     }
@@ -134,6 +136,14 @@ public final class ReadView implements AutoCloseable {
     /** How many rows had been written when this was opened, as RocksDB counts: two views of one number see the same. */
     public long sequence() {
         return sequence;
+    }
+
+    int releaseIdleIterators() {
+        int count = 0;
+        for (Rows rows : open.keySet()) {
+            count += rows.releaseIfIdle() ? 1 : 0;
+        }
+        return count;
     }
 
     CommandException endedError() {

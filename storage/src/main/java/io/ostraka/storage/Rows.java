@@ -1,6 +1,8 @@
 package io.ostraka.storage;
 
+import io.ostraka.core.check.Check;
 import java.util.Arrays;
+import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -10,8 +12,15 @@ import org.rocksdb.RocksIterator;
  */
 public final class Rows implements AutoCloseable {
     private final ReadView view;
-    private final Walk walk;
-    private final RocksIterator iterator;
+    private Walk walk;
+    private RocksIterator iterator;
+
+    /** Opens an equivalent iterator; null if the iterator cannot be released while idle. */
+    private final Supplier<Walk> reopen;
+
+    private boolean released;
+    private boolean recentlyUsed = true;
+
     private final byte[] from;
     private final LaidOver laid;
     /** The key it stands on, once it was asked for: each question to RocksDB makes a new copy. */
@@ -20,7 +29,8 @@ public final class Rows implements AutoCloseable {
     private boolean closed;
 
     /** @param laid what is laid over the rows; null for nothing */
-    Rows(ReadView view, Walk walk, byte[] from, LaidOver laid) {
+    Rows(ReadView view, Walk walk, byte[] from, LaidOver laid, Supplier<Walk> reopen) {
+        this.reopen = reopen;
         this.view = view;
         this.walk = walk;
         this.iterator = walk.iterator();
@@ -45,7 +55,7 @@ public final class Rows implements AutoCloseable {
     }
 
     /**
-     * Moves to the first row whose key begins with a prefix, and ends behind the last such row. For rows of {@link ReadView#near}
+     * Moves to the first row whose key begins with a prefix, and ends at or soon after the last such row. For rows of {@link ReadView#near}
      * alone, which are walked in no other way.
      */
     synchronized boolean find(byte[] prefix) {
@@ -140,6 +150,31 @@ public final class Rows implements AutoCloseable {
         if (closed) {
             throw view.endedError();
         }
+        recentlyUsed = true;
+        if (released) {
+            walk = reopen.get();
+            iterator = walk.iterator();
+            released = false;
+            if (key != null) {
+                iterator.seek(key);
+                Check.that(checked(iterator.isValid()), "a snapshot keeps its rows");
+            }
+        }
+    }
+
+    /**
+     * Closes the iterator if it was not used since the previous call, because it pins memtables and table files. The next
+     * use reopens it at the same key of the same snapshot.
+     */
+    synchronized boolean releaseIfIdle() {
+        boolean idle = !recentlyUsed && !released && !closed && reopen != null;
+        recentlyUsed = false;
+        if (idle) {
+            key = iterator.isValid() ? iterator.key() : null;
+            walk.close();
+            released = true;
+        }
+        return idle;
     }
 
     @Override

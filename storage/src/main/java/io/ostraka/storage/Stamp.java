@@ -21,8 +21,11 @@ import java.util.UUID;
  * @param icu the ICU version of collated keys, or {@link #NO_ICU}
  */
 public record Stamp(int format, String program, UUID clusterId, UUID memberId, String icu) {
-    /** The format this program reads and writes. */
-    public static final int FORMAT = 1;
+    /** The newest format this release reads and writes. */
+    public static final int FORMAT = 2;
+
+    /** The format of a directory until its replica set enables a newer one. */
+    public static final int FIRST_FORMAT = 1;
 
     /** No collated key has been written. */
     public static final String NO_ICU = "none yet";
@@ -30,7 +33,7 @@ public record Stamp(int format, String program, UUID clusterId, UUID memberId, S
     private static final String FILE = "ostraka.stamp";
 
     public static Stamp fresh(String program, UUID clusterId, UUID memberId) {
-        return new Stamp(FORMAT, program, clusterId, memberId, NO_ICU);
+        return new Stamp(FIRST_FORMAT, program, clusterId, memberId, NO_ICU);
     }
 
     /** Whether a folder has one. */
@@ -47,9 +50,9 @@ public record Stamp(int format, String program, UUID clusterId, UUID memberId, S
             }
         }
         int format = number(folder, lines.get("format"));
-        if (format != FORMAT) {
+        if (format < FIRST_FORMAT || format > FORMAT) {
             throw new FolderRefused("The folder " + folder + " has data format " + format + ", written by version "
-                    + lines.getOrDefault("program", "unknown") + "; this program reads format " + FORMAT
+                    + lines.getOrDefault("program", "unknown") + "; this program reads formats up to " + FORMAT
                     + ". Start it with the version that wrote it.");
         }
         try {

@@ -11,6 +11,7 @@ import io.ostraka.core.check.Check;
  * @param journalBytes when old write-ahead logs force a flush, for one engine
  * @param backgroundJobs flushes and compactions at a time
  * @param diskReserveBytes free disk space below which writes are refused
+ * @param verifyBytes largest store whose table files are verified at startup; 0 disables verification
  */
 public record StorageLimits(
         long blockCacheBytes,
@@ -18,12 +19,43 @@ public record StorageLimits(
         long memtableBytes,
         long journalBytes,
         int backgroundJobs,
-        long diskReserveBytes) {
+        long diskReserveBytes,
+        long verifyBytes) {
     public static final StorageLimits DEFAULT =
             new StorageLimits(256L << 20, 128L << 20, 32L << 20, 128L << 20, 2, 256L << 20);
 
     public StorageLimits withDiskReserve(long bytes) {
-        return new StorageLimits(blockCacheBytes, writeBufferBytes, memtableBytes, journalBytes, backgroundJobs, bytes);
+        return new StorageLimits(
+                blockCacheBytes, writeBufferBytes, memtableBytes, journalBytes, backgroundJobs, bytes, verifyBytes);
+    }
+
+    public StorageLimits withVerification(long bytes) {
+        return new StorageLimits(
+                blockCacheBytes,
+                writeBufferBytes,
+                memtableBytes,
+                journalBytes,
+                backgroundJobs,
+                diskReserveBytes,
+                bytes);
+    }
+
+    /** Creates limits that verify stores of up to 1 GB at startup. */
+    public StorageLimits(
+            long blockCacheBytes,
+            long writeBufferBytes,
+            long memtableBytes,
+            long journalBytes,
+            int backgroundJobs,
+            long diskReserveBytes) {
+        this(
+                blockCacheBytes,
+                writeBufferBytes,
+                memtableBytes,
+                journalBytes,
+                backgroundJobs,
+                diskReserveBytes,
+                1L << 30);
     }
 
     public StorageLimits {

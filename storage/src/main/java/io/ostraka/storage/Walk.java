@@ -1,6 +1,7 @@
 package io.ostraka.storage;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Optional;
 import org.rocksdb.AbstractSlice;
 import org.rocksdb.ColumnFamilyHandle;
@@ -14,7 +15,7 @@ import org.rocksdb.Snapshot;
 
 /** RocksDB's objects of a walk below an upper bound. One thread at a time. */
 final class Walk implements AutoCloseable {
-    /** Of a bound that can change; of a longer one only so much counts. */
+    /** Capacity of a reusable upper bound. A longer bound is rounded up to fit. */
     private static final int BOUND_BYTES = 512;
 
     /** Where the upper bound lies, if it can change. */
@@ -68,9 +69,9 @@ final class Walk implements AutoCloseable {
      * whenever it seeks.
      */
     void endBefore(byte[] to) {
-        int length = Math.min(to.length, BOUND_BYTES);
-        ByteBuffer unused = bound.orElseThrow().put(0, to, 0, length);
-        ((DirectSlice) upper).setLength(length);
+        byte[] fitting = to.length <= BOUND_BYTES ? to : Keys.after(Arrays.copyOf(to, BOUND_BYTES));
+        ByteBuffer unused = bound.orElseThrow().put(0, fitting);
+        ((DirectSlice) upper).setLength(fitting.length);
     }
 
     @Override

@@ -69,6 +69,9 @@ class DamagedFilesTest {
     void inATableItIsFoundByTheFirstRead() throws IOException {
         Path table = file("\\d+\\.sst");
         flip(table, 100);
+        assertThatThrownBy(this::open).hasMessageContaining(table.toString());
+        resources.close();
+        resources = StorageResources.open(StorageLimits.DEFAULT.withVerification(0));
         try (Engine engine = open();
                 ReadView view = engine.read();
                 Rows rows = STORE.rows(view)) {

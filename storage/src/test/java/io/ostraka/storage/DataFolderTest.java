@@ -32,7 +32,7 @@ class DataFolderTest {
         open("0.1.0").close();
         try (DataFolder again =
                 DataFolder.open(folder.resolve("data"), "0.2.0", () -> Stamp.fresh("x", MEMBER, CLUSTER))) {
-            assertThat(again.stamp()).isEqualTo(new Stamp(Stamp.FORMAT, "0.2.0", CLUSTER, MEMBER, Stamp.NO_ICU));
+            assertThat(again.stamp()).isEqualTo(new Stamp(Stamp.FIRST_FORMAT, "0.2.0", CLUSTER, MEMBER, Stamp.NO_ICU));
         }
     }
 
@@ -67,10 +67,10 @@ class DataFolderTest {
     void aNewerFormatIsRefusedWithASentence() throws IOException {
         open("0.1.0").close();
         Path stamp = folder.resolve("data").resolve("ostraka.stamp");
-        CheckedFile.replace(stamp, CheckedFile.read(stamp).orElseThrow().replace("format=1", "format=2"));
+        CheckedFile.replace(stamp, CheckedFile.read(stamp).orElseThrow().replace("format=1", "format=99"));
         assertThatThrownBy(() -> open("0.1.0"))
                 .isInstanceOf(FolderRefused.class)
-                .hasMessageContaining("has data format 2")
+                .hasMessageContaining("has data format 99")
                 .hasMessageContaining("Start it with the version that wrote it.");
     }
 

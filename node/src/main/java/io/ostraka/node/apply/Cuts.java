@@ -8,7 +8,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * States of the past, kept for those who read at a cluster time more than once or on several shards. One is taken when it is
@@ -28,6 +30,7 @@ public final class Cuts {
         private final AppliedState state;
         private int users;
         private boolean forgotten;
+        private OptionalLong expiresAtNanos = OptionalLong.empty();
 
         private Cut(ReadView store, AppliedState state) {
             this.store = store;
@@ -105,6 +108,24 @@ public final class Cuts {
                     closing.add(first.getValue());
                 }
             }
+        }
+        closing.forEach(cut -> cut.store.close());
+    }
+
+    /** Releases the snapshots that a call at least one window earlier has already seen. */
+    public void expire(long nowNanos) {
+        List<Cut> closing = new ArrayList<>();
+        synchronized (this) {
+            for (Cut cut : kept.values()) {
+                if (cut.expiresAtNanos.isEmpty()) {
+                    cut.expiresAtNanos = OptionalLong.of(nowNanos + TimeUnit.SECONDS.toNanos(WINDOW_SECONDS));
+                }
+                cut.forgotten = nowNanos - cut.expiresAtNanos.getAsLong() >= 0;
+                if (cut.forgotten && cut.users == 0) {
+                    closing.add(cut);
+                }
+            }
+            kept.values().removeIf(cut -> cut.forgotten);
         }
         closing.forEach(cut -> cut.store.close());
     }

@@ -3,11 +3,13 @@ package io.ostraka.node.command;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.member.StoredRules;
 import io.ostraka.wire.command.Command;
+import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.common.ClusterParameters;
 import io.ostraka.wire.common.ClusterRules;
 import io.ostraka.wire.common.QuerySettings;
+import io.ostraka.wire.request.FeatureCompatibilityRequest;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.bson.BsonDocument;
@@ -24,6 +26,15 @@ final class RuleCommands {
 
     List<Command<?>> all() {
         return List.of(
+                SetCommand.admin(
+                        FeatureCompatibilityRequest.NAME,
+                        Needs.Kind.CONTROL,
+                        FeatureCompatibilityRequest::parse,
+                        (_, operation) -> upgradeFormat(operation)),
+                SetCommand.internal(
+                        FeatureCompatibilityRequest.INTERNAL_NAME,
+                        Fields::own,
+                        (_, operation) -> upgradeFormat(operation)),
                 StateGate.of(
                         SetCommand.admin(
                                 "setQuerySettings",
@@ -66,6 +77,11 @@ final class RuleCommands {
 
     private BsonDocument change(UnaryOperator<ClusterRules> how, Operation operation) {
         ClusterRules unused = rules.change(how, operation);
+        return new BsonDocument();
+    }
+
+    private BsonDocument upgradeFormat(Operation operation) {
+        member.upgradeFormat(operation);
         return new BsonDocument();
     }
 }

@@ -13,6 +13,7 @@ import io.ostraka.node.local.Oplog;
 import io.ostraka.node.local.Profiles;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.set.LeaderTasks;
+import io.ostraka.node.set.RaftFolder;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetOpening;
 import io.ostraka.node.view.View;
@@ -55,6 +56,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
@@ -109,6 +111,7 @@ public final class Member implements AutoCloseable {
                 .flatMap(collection -> collection.indexes().stream())
                 .anyMatch(index -> !index.definition().collation().isSimple());
         folder.stampIcu(collated ? Collation.VERSION : Stamp.NO_ICU);
+        boolean fresh = applier.applied().index() == 0;
         set = ReplicaSet.open(new ReplicaSet.Parts(
                 settings.setName(),
                 folder.stamp().memberId(),
@@ -137,6 +140,9 @@ public final class Member implements AutoCloseable {
                 false,
                 false);
         set.writeWith(new AtomicWrite(parts));
+        if (fresh && set.group().isAlone()) {
+            upgradeFormat(internal("initialize", Deadline.never(settings.clock())));
+        }
         applier.rowCounters().countUnless(this::isLeader);
         profiles = new Profiles(views);
         concerns = new StoredConcerns(this);
@@ -144,16 +150,16 @@ public final class Member implements AutoCloseable {
         views.show(new Oplog(() -> oplogBounds.get().bytes()));
         views.show(new FixedCollection("system.replset", 1, new BsonDocument(), this::shownConfig));
         tasks = new LeaderTasks(settings.setName(), set.group(), settings.clock());
-        tasks.add(LeaderTasks.thread("index-builds", leadership -> resumeBuilds(during(leadership))));
-        tasks.add(LeaderTasks.thread("oplog-trim", leadership -> trimOplog(during(leadership))));
-        tasks.add(LeaderTasks.thread(
+        tasks.add(tasks.supervised("index-builds", leadership -> resumeBuilds(during(leadership))));
+        tasks.add(tasks.supervised("oplog-trim", leadership -> trimOplog(during(leadership))));
+        tasks.add(tasks.supervised(
                 "document-expiry",
                 leadership -> new DocumentExpiry(
                                 parts, () -> context(() -> {}), parameters.expiry(), during(leadership))
                         .run()));
-        tasks.add(LeaderTasks.thread("out-clean-up", leadership -> new OutCleanUp(parts, during(leadership)).run()));
-        tasks.add(LeaderTasks.thread("set-follows", leadership -> followConfig(during(leadership))));
-        tasks.add(LeaderTasks.thread(
+        tasks.add(tasks.supervised("out-clean-up", leadership -> new OutCleanUp(parts, during(leadership)).run()));
+        tasks.add(tasks.supervised("set-follows", leadership -> followConfig(during(leadership))));
+        tasks.add(tasks.supervised(
                 "session-records",
                 leadership -> new SessionExpiry(parts, SessionExpiry.Limits.DEFAULT, during(leadership)).run()));
     }
@@ -220,7 +226,8 @@ public final class Member implements AutoCloseable {
         Engine engine = null;
         try {
             folder.checkIcu(Collation.VERSION);
-            engine = Engine.open(folder.path().resolve("db"), settings.resources(), Engine.Journal.SYNCED);
+            engine = folder.openStore(
+                    settings.resources(), RaftFolder.group(folder.path()).isPresent());
             return new Member(settings, folder, engine, new HybridClock(settings.clock()));
         } catch (RuntimeException e) {
             if (engine != null) {
@@ -233,6 +240,31 @@ public final class Member implements AutoCloseable {
 
     public MemberSettings settings() {
         return settings;
+    }
+
+    /** The data format this member may write; see {@link io.ostraka.node.set.FormatVersion}. */
+    public int formatVersion() {
+        return set.format().current();
+    }
+
+    /** Enables the newest data format for the replica set. */
+    public void upgradeFormat(Operation operation) {
+        set.format().upgrade(operation);
+        folder.raiseFormat(formatVersion());
+    }
+
+    /** Returns the error after which this member must be stopped. */
+    public Optional<Throwable> failure() {
+        return engine.failure().or(set.group()::failure).or(tasks::failure);
+    }
+
+    /** Releases expired and idle resources. Called once a second. */
+    public void runMaintenance() {
+        long now = settings.clock().nanos();
+        transactions().expire(now);
+        applier.cuts().expire(now);
+        int unused = engine.releaseIdleIterators();
+        folder.raiseFormat(formatVersion());
     }
 
     /** How full the disk of its data is. */

@@ -52,11 +52,15 @@ public final class LeaderTasks implements AutoCloseable {
 
     private final List<Slot> slots = new ArrayList<>();
     private volatile boolean closed;
+    private volatile Throwable failure;
 
     public LeaderTasks(String name, ReplicaGroup group, Clock clock) {
         this.group = group;
         this.clock = clock;
-        Thread unused = Thread.ofVirtual().name("leading-" + name).start(this::follow);
+        Thread unused = Thread.ofVirtual()
+                .name("leading-" + name)
+                .uncaughtExceptionHandler((_, cause) -> failure = cause)
+                .start(this::follow);
         group.watch(this::later);
     }
 
@@ -126,6 +130,31 @@ public final class LeaderTasks implements AutoCloseable {
         }
         slot.running = null;
         slot.under = null;
+    }
+
+    /** Returns the {@link Error} that ended a task. */
+    public Optional<Throwable> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    /** Creates a task that is restarted after an exception, until it returns or the member steps down. */
+    public Task supervised(String name, Consumer<Leadership> work) {
+        return thread(name, leadership -> {
+            while (!leadership.isOver()) {
+                try {
+                    work.accept(leadership);
+                    return;
+                } catch (RuntimeException e) {
+                    if (!leadership.isOver()) {
+                        LOG.warn("Background task {} failed and will restart", name, e);
+                        clock.pause(AGAIN_NANOS);
+                    }
+                } catch (Error e) {
+                    failure = e;
+                    return;
+                }
+            }
+        });
     }
 
     /** Runs something for as long as a leadership lasts, on a thread of its own. */

@@ -23,6 +23,7 @@ import io.ostraka.replication.ReplicationLimits;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.FolderRefused;
+import io.ostraka.storage.Stamp;
 import io.ostraka.wire.command.HybridClock;
 import io.ostraka.wire.command.Operation;
 import java.nio.file.Path;
@@ -74,6 +75,7 @@ public final class ReplicaSet {
     private final MemberCalls calls;
     private final SwitchingGroup group;
     private final SetChanges changes;
+    private final FormatVersion format = new FormatVersion(this);
     private final HandOver handOver = new HandOver(this);
     private final AtomicInteger maintained = new AtomicInteger();
     private final long openedNanos;
@@ -151,6 +153,11 @@ public final class ReplicaSet {
         return changes;
     }
 
+    /** The data format that all members of this replica set support. */
+    public FormatVersion format() {
+        return format;
+    }
+
     /** How its primary gives way. */
     public HandOver handOver() {
         return handOver;
@@ -209,6 +216,9 @@ public final class ReplicaSet {
 
     /** What this member is in its set. */
     public MemberState state() {
+        if (parts.engine().failure().isPresent()) {
+            return MemberState.RECOVERING;
+        }
         if (group.leadership().isPresent()) {
             return MemberState.PRIMARY;
         }
@@ -223,7 +233,7 @@ public final class ReplicaSet {
             return MemberState.STARTUP2;
         }
         if (known.get().member(parts.self()).isPresent()) {
-            return maintained.get() > 0 ? MemberState.RECOVERING : MemberState.SECONDARY;
+            return maintained.get() > 0 || hasEnded() ? MemberState.RECOVERING : MemberState.SECONDARY;
         }
         // One that was removed is not sent the end of its membership: the log it has may say that it is in.
         boolean beingFilled = !hasEnded()
@@ -334,6 +344,7 @@ public final class ReplicaSet {
                 .append(
                         "settled",
                         BsonBoolean.valueOf(raft().map(RaftGroup::isSettled).orElse(false)))
+                .append(FormatVersion.SUPPORTED_FIELD, new BsonInt32(Stamp.FORMAT))
                 .append("uptime", new BsonInt64(uptimeSeconds()))
                 .append("ts", time)
                 .append("t", new BsonInt64(parts.views().term()))

@@ -89,6 +89,10 @@ public final class SetChanges {
             awaitLeadership(operation);
             SetConfig made = config.with(config.version(), set.term()).withSetId(newSetId());
             store(new KnownSet(made, wanted.ids()), operation);
+            set.format()
+                    .tryUpgrade(operation)
+                    .ifPresent(
+                            host -> LOG.warn("Using data format 1: {} is unreachable or runs an older release", host));
             follow(operation);
         });
     }
@@ -222,6 +226,7 @@ public final class SetChanges {
                     about.getString("set").getValue(),
                     set.parts().name());
         }
+        set.format().checkJoining(member.host(), about);
         boolean ours = set.raft()
                 .map(raft -> raft.incarnation().toString())
                 .filter(about.getString("incarnation").getValue()::equals)
@@ -646,7 +651,7 @@ public final class SetChanges {
     }
 
     /** Waits a while for a change that is under way, such as a step of {@link #followAgain}. */
-    private void change(Runnable change) {
+    void change(Runnable change) {
         if (!lock()) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because("the replica set is being changed already; try again");
         }

@@ -62,4 +62,9 @@ public final class SwitchingGroup implements ReplicaGroup {
     public void close() {
         current.close();
     }
+
+    @Override
+    public Optional<Throwable> failure() {
+        return current.failure();
+    }
 }

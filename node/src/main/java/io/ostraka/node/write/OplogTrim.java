@@ -84,7 +84,12 @@ public final class OplogTrim implements Runnable {
             while (true) {
                 operation.await(parts.views().progress().oplogReaches(next));
                 next += limits.get().everyBytes();
-                trim();
+                try {
+                    trim();
+                } catch (CommandException e) {
+                    operation.checkAlive();
+                    LOG.warn("Truncating the oplog failed and will be retried: {}", e.getMessage());
+                }
             }
         } catch (CommandException over) {
             LOG.debug("the oplog is trimmed no more: {}", over.getMessage());

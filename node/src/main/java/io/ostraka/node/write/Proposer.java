@@ -3,6 +3,7 @@ package io.ostraka.node.write;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.node.change.Proposal;
 import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.node.lock.LockSet;
@@ -106,9 +107,18 @@ public final class Proposer {
         enter(locks, operation, settled);
         operation.proposes();
         List<byte[]> proposals = new ArrayList<>();
-        proposals.add(encode(changes));
-        company.changes().forEach(each -> proposals.add(encode(each)));
-        CompletableFuture<Fate> fate = group.propose(locks.leadership(), proposals);
+        CompletableFuture<Fate> fate = null;
+        try {
+            proposals.add(encode(changes));
+            company.changes().forEach(each -> proposals.add(encode(each)));
+        } catch (OutOfMemoryError e) {
+            // A refusal releases the locks and wakes the writers that joined this proposal.
+            fate = CompletableFuture.completedFuture(new Fate.Refused(ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
+                    "The server has too little memory for this write. Retry later.")));
+        }
+        if (fate == null) {
+            fate = group.propose(locks.leadership(), proposals);
+        }
         CompletableFuture<Fate> released = fate.whenComplete((known, _) -> {
             if (known != null) {
                 settled.accept(known);

@@ -178,9 +178,10 @@ class MemberTest {
 
     @Test
     void theOplogHoldsWhatHappenedInOrder() {
+        long start = test.member().views().time() + 1;
         test.insert(USERS, "{_id: 1}", "{_id: 2}");
         try (View view = test.member().view();
-                OplogReader reader = new OplogReader(view, 0, 0)) {
+                OplogReader reader = new OplogReader(view, start, 0)) {
             assertThat(reader.next())
                     .hasValueSatisfying(row -> assertThat(row.header().kind()).isEqualTo(OplogRow.Kind.COMMAND));
             OplogRow first = reader.next().orElseThrow();

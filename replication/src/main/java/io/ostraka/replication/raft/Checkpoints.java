@@ -1,5 +1,6 @@
 package io.ostraka.replication.raft;
 
+import io.ostraka.core.file.Directories;
 import io.ostraka.core.file.Durable;
 import java.io.File;
 import java.io.IOException;
@@ -59,7 +60,7 @@ final class Checkpoints implements StateMachineStorage {
     /** Looks again what there is: Ratis may have replaced it. */
     void find() throws IOException {
         Files.createDirectories(folder);
-        List<Checkpoint> all = all();
+        List<Checkpoint> all = list(folder);
         latest = all.isEmpty() ? null : new Latest(all.getLast());
     }
 
@@ -69,17 +70,24 @@ final class Checkpoints implements StateMachineStorage {
 
     /** Saves a state. It is found by the next start only once it is complete. */
     void take(TermIndex at, Consumer<Path> save) throws IOException {
+        if (latest().filter(existing -> existing.at().equals(at)).isPresent()) {
+            return;
+        }
+        Directories.delete(folder.resolve(UNFINISHED + ".tmp"));
         Path unfinished = folder.resolve(UNFINISHED);
-        delete(unfinished);
+        Directories.delete(unfinished);
         save.accept(unfinished);
         Path path = folder.resolve("checkpoint_" + at.getTerm() + "_" + at.getIndex());
-        delete(path); // of the same place: what it holds is the same or less
+
         Files.move(unfinished, path, StandardCopyOption.ATOMIC_MOVE);
         Durable.sync(folder);
         latest = new Latest(new Checkpoint(at, path));
     }
 
-    private List<Checkpoint> all() throws IOException {
+    static List<Checkpoint> list(Path folder) throws IOException {
+        if (!Files.isDirectory(folder)) {
+            return List.of();
+        }
         List<Checkpoint> found = new ArrayList<>();
         try (Stream<Path> entries = Files.list(folder)) {
             for (Path entry : entries.toList()) {
@@ -125,30 +133,9 @@ final class Checkpoints implements StateMachineStorage {
 
     @Override
     public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
-        List<Checkpoint> all = all();
+        List<Checkpoint> all = list(folder);
         for (Checkpoint old : all.subList(0, Math.max(0, all.size() - KEPT))) {
-            delete(old.path());
-        }
-    }
-
-    /** Makes received files as durable as written ones: Ratis does not. */
-    static void syncAll(Path checkpoint) throws IOException {
-        try (Stream<Path> files = Files.walk(checkpoint)) {
-            for (Path file : files.toList()) {
-                Durable.sync(file);
-            }
-        }
-        Durable.sync(checkpoint.getParent());
-    }
-
-    private static void delete(Path path) throws IOException {
-        if (!Files.exists(path)) {
-            return;
-        }
-        try (Stream<Path> entries = Files.walk(path)) {
-            for (Path entry : entries.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(entry);
-            }
+            Directories.delete(old.path());
         }
     }
 }

@@ -4,6 +4,7 @@ import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.replication.ReplicatedState;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
@@ -43,8 +45,14 @@ final class EntryApplier extends BaseStateMachine {
         /** Somebody else leads, or the members changed. */
         void changed();
 
-        /** So many bytes of entries were applied since the last checkpoint. */
-        void applied(long bytesSinceCheckpoint);
+        /** Reports how much was applied since the last checkpoint. */
+        void applied(long bytes, long entries);
+
+        /** The store or the log has failed; the member must stop. */
+        void failed(Throwable cause);
+
+        /** The other members no longer count this one, and Ratis has closed it. */
+        void removed();
     }
 
     private final UUID incarnation;
@@ -54,9 +62,21 @@ final class EntryApplier extends BaseStateMachine {
     private final Events events;
     private final Checkpoints checkpoints = new Checkpoints();
     private final PartialBatches partial = new PartialBatches();
+    private final LogRetention retention;
+    private final IncomingCheckpoint incoming;
     private long sinceCheckpoint;
+    private long checkpointIndex;
 
-    EntryApplier(UUID incarnation, ReplicatedState state, KeptConfiguration kept, Fates fates, Events events) {
+    EntryApplier(
+            UUID incarnation,
+            ReplicatedState state,
+            KeptConfiguration kept,
+            Fates fates,
+            LogRetention retention,
+            IncomingCheckpoint incoming,
+            Events events) {
+        this.retention = retention;
+        this.incoming = incoming;
         this.incarnation = incarnation;
         this.state = state;
         this.kept = kept;
@@ -79,6 +99,7 @@ final class EntryApplier extends BaseStateMachine {
             checkpoints.take(TermIndex.valueOf(0, applied.index()), state::save);
         }
         checkpoints.latest().ifPresent(latest -> setLastAppliedTermIndex(latest.at()));
+        checkpointIndex = getLastAppliedTermIndex().getIndex();
     }
 
     @Override
@@ -90,10 +111,15 @@ final class EntryApplier extends BaseStateMachine {
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         LogEntryProto logged = transaction.getLogEntry();
         var data = logged.getStateMachineLogEntry().getLogData();
-        apply(logged.getTerm(), logged.getIndex(), RaftEntry.decode(data.asReadOnlyByteBuffer()));
+        try {
+            apply(logged.getTerm(), logged.getIndex(), RaftEntry.decode(data.asReadOnlyByteBuffer()));
+        } catch (RuntimeException | Error e) {
+            events.failed(e);
+            throw e;
+        }
         updateLastAppliedTermIndex(logged.getTerm(), logged.getIndex());
         sinceCheckpoint += data.size();
-        events.applied(sinceCheckpoint);
+        events.applied(sinceCheckpoint, logged.getIndex() - checkpointIndex);
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
@@ -134,15 +160,30 @@ final class EntryApplier extends BaseStateMachine {
     public long takeSnapshot() throws IOException {
         TermIndex at = getLastAppliedTermIndex();
         if (!partial.isEmpty() || at.getIndex() < 0) {
-            return checkpoints.latest().map(latest -> latest.at().getIndex()).orElse(RaftLog.INVALID_LOG_INDEX);
+            return RaftLog.INVALID_LOG_INDEX;
         }
-        checkpoints.take(at, state::save);
+        try {
+            if (!retention.defersCheckpoint(at.getIndex())) {
+                checkpoints.take(at, state::save);
+                RaftLog log = getServer().join().getDivision(getGroupId()).getRaftLog();
+                CompletableFuture<Long> unused = log.purge(retention.truncationIndex(at.getIndex()));
+            }
+        } catch (RuntimeException | Error e) {
+            events.failed(e);
+            throw e;
+        }
         sinceCheckpoint = 0;
-        return at.getIndex();
+        checkpointIndex = at.getIndex();
+        return RaftLog.INVALID_LOG_INDEX; // Ratis would truncate the log up to a valid index.
     }
 
     @Override
     public void pause() {
+        try {
+            incoming.beforePublish();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         getLifeCycle().transition(org.apache.ratis.util.LifeCycle.State.PAUSING);
         getLifeCycle().transition(org.apache.ratis.util.LifeCycle.State.PAUSED);
     }
@@ -154,7 +195,8 @@ final class EntryApplier extends BaseStateMachine {
         Checkpoints.Checkpoint received = checkpoints
                 .latest()
                 .orElseThrow(() -> new IOException("the checkpoint that was received is not there"));
-        Checkpoints.syncAll(received.path());
+        incoming.afterPublish();
+        checkpointIndex = received.at().getIndex();
         partial.clear();
         state.restore(received.path());
         fates.unknown("this member's state was replaced by the leader's");
@@ -187,5 +229,17 @@ final class EntryApplier extends BaseStateMachine {
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         kept.note(term, index, configuration);
         events.changed();
+    }
+
+    @Override
+    public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
+        events.failed(cause);
+    }
+
+    @Override
+    public void notifyServerShutdown(RoleInfoProto role, boolean allGroups) {
+        if (!allGroups) {
+            events.removed();
+        }
     }
 }

@@ -25,6 +25,8 @@ import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.thirdparty.com.google.protobuf.AbstractMessage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Ratis's calls between servers, as bytes over a {@link RaftTransport}. It listens nowhere itself.
@@ -34,6 +36,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
  * </pre>
  */
 final class MemberRpc implements RaftServerRpc {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberRpc.class);
     private static final byte VOTE = 1;
     private static final byte APPEND = 2;
     private static final byte SNAPSHOT = 3;
@@ -46,13 +49,24 @@ final class MemberRpc implements RaftServerRpc {
     private final long timeoutMillis;
     private final BooleanSupplier frozen;
     private final Votes votes;
+    private final LogRetention retention;
+    private final IncomingCheckpoint incoming;
     private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
 
     /**
      * @param frozen whether this member asks for no votes now
      * @param votes told of each vote before it leaves, its own among them
      */
-    MemberRpc(RaftServer server, RaftTransport transport, long timeoutMillis, BooleanSupplier frozen, Votes votes) {
+    MemberRpc(
+            RaftServer server,
+            RaftTransport transport,
+            long timeoutMillis,
+            BooleanSupplier frozen,
+            Votes votes,
+            LogRetention retention,
+            IncomingCheckpoint incoming) {
+        this.retention = retention;
+        this.incoming = incoming;
         this.server = server;
         this.transport = transport;
         this.timeoutMillis = timeoutMillis;
@@ -109,12 +123,37 @@ final class MemberRpc implements RaftServerRpc {
 
     @Override
     public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) throws IOException {
-        return AppendEntriesReplyProto.parseFrom(call(APPEND, request.getServerRequest(), request));
+        String follower = request.getServerRequest().getReplyId().toStringUtf8();
+        try {
+            var reply = AppendEntriesReplyProto.parseFrom(call(APPEND, request.getServerRequest(), request));
+            retention.replicating(follower, reply.getNextIndex() - 1);
+            return reply;
+        } catch (IOException e) {
+            retention.unreachable(follower, request.getPreviousLog().getIndex());
+            throw e;
+        }
     }
 
     @Override
     public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) throws IOException {
-        return InstallSnapshotReplyProto.parseFrom(call(SNAPSHOT, request.getServerRequest(), request));
+        String follower = request.getServerRequest().getReplyId().toStringUtf8();
+        var chunk = request.getSnapshotChunk();
+        try {
+            var reply = InstallSnapshotReplyProto.parseFrom(call(SNAPSHOT, request.getServerRequest(), request));
+            retention.syncing(follower, chunk.getTermIndex().getIndex());
+            if (chunk.getRequestIndex() == 0) {
+                LOG.info(
+                        "Sending the checkpoint at index {} to member {}",
+                        chunk.getTermIndex().getIndex(),
+                        follower);
+            }
+            return reply;
+        } catch (IOException e) {
+            if (chunk.getRequestIndex() > 0) {
+                LOG.warn("Sending a checkpoint to member {} failed and will restart: {}", follower, e.getMessage());
+            }
+            throw e;
+        }
     }
 
     @Override
@@ -132,7 +171,11 @@ final class MemberRpc implements RaftServerRpc {
         byte[] bytes = new byte[1 + request.getSerializedSize()];
         bytes[0] = kind;
         request.writeTo(CodedOutputStream.newInstance(bytes, 1, bytes.length - 1));
-        byte[] answer = transport.call(RaftMember.idOf(to), address, bytes, timeoutMillis);
+        byte[] answer = transport.call(
+                RaftMember.idOf(to),
+                address,
+                bytes,
+                kind == SNAPSHOT ? RaftConfig.CHECKPOINT_CHUNK_TIMEOUT_MILLIS : timeoutMillis);
         if (!RaftGroup.isAnswer(answer)) {
             String why = answer.length == 0
                     ? "an empty answer"
@@ -185,7 +228,11 @@ final class MemberRpc implements RaftServerRpc {
                 case SNAPSHOT -> {
                     InstallSnapshotRequestProto snapshot = InstallSnapshotRequestProto.parseFrom(body);
                     checkMeant(snapshot.getServerRequest());
-                    yield server.installSnapshot(snapshot);
+                    InstallSnapshotReplyProto installed = server.installSnapshot(snapshot);
+                    if (installed.getServerReply().getSuccess()) {
+                        incoming.chunkReceived(snapshot.getSnapshotChunk());
+                    }
+                    yield installed;
                 }
                 case ELECT -> {
                     StartLeaderElectionRequestProto elect = StartLeaderElectionRequestProto.parseFrom(body);

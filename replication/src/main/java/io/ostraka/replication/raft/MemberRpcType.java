@@ -13,6 +13,8 @@ public final class MemberRpcType implements RpcType {
     static final String TRANSPORT = "ostraka.transport";
     static final String TIMEOUT = "ostraka.timeout";
     static final String FROZEN = "ostraka.frozen";
+    static final String RETENTION = "ostraka.retention";
+    static final String INCOMING = "ostraka.incoming";
     static final String VOTES = "ostraka.votes";
 
     @Override
@@ -25,10 +27,22 @@ public final class MemberRpcType implements RpcType {
         RaftTransport transport = parameters.getNonNull(TRANSPORT, RaftTransport.class);
         long timeout = parameters.getNonNull(TIMEOUT, Long.class);
         BooleanSupplier frozen = parameters.getNonNull(FROZEN, BooleanSupplier.class);
-        return new Factory(transport, timeout, frozen, parameters.getNonNull(VOTES, Votes.class));
+        return new Factory(
+                transport,
+                timeout,
+                frozen,
+                parameters.getNonNull(VOTES, Votes.class),
+                parameters.get(RETENTION, LogRetention.class),
+                parameters.get(INCOMING, IncomingCheckpoint.class));
     }
 
-    private record Factory(RaftTransport transport, long timeoutMillis, BooleanSupplier frozen, Votes votes)
+    private record Factory(
+            RaftTransport transport,
+            long timeoutMillis,
+            BooleanSupplier frozen,
+            Votes votes,
+            LogRetention retention,
+            IncomingCheckpoint incoming)
             implements ServerFactory {
         @Override
         public RpcType getRpcType() {
@@ -37,7 +51,7 @@ public final class MemberRpcType implements RpcType {
 
         @Override
         public RaftServerRpc newRaftServerRpc(RaftServer server) {
-            return new MemberRpc(server, transport, timeoutMillis, frozen, votes);
+            return new MemberRpc(server, transport, timeoutMillis, frozen, votes, retention, incoming);
         }
     }
 }

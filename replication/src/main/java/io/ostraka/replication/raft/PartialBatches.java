@@ -1,6 +1,7 @@
 package io.ostraka.replication.raft;
 
-import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -50,10 +51,11 @@ final class PartialBatches {
             return Optional.empty();
         }
         open.remove(entry.batch());
-        ByteArrayOutputStream whole = new ByteArrayOutputStream();
+        ByteBuffer whole = ByteBuffer.allocate(
+                Arrays.stream(partial.parts).mapToInt(part -> part.length).sum());
         for (byte[] part : partial.parts) {
-            whole.writeBytes(part);
+            whole.put(part);
         }
-        return Optional.of(whole.toByteArray());
+        return Optional.of(whole.array());
     }
 }

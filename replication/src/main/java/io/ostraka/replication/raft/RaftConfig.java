@@ -14,6 +14,9 @@ final class RaftConfig {
     /** The most of a body in one entry; below half of what Ratis sends at once, above which a leader would step down. */
     static final int PART_BYTES = 1 << 20;
 
+    /** A timeout restarts the whole transfer, so this is much longer than for other requests. */
+    static final long CHECKPOINT_CHUNK_TIMEOUT_MILLIS = 30_000;
+
     private RaftConfig() {}
 
     static RaftProperties properties(Path folder, RaftTimes times, RaftLimits limits) {
@@ -37,12 +40,12 @@ final class RaftConfig {
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
-        RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, limits.keptEntries());
+        RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf("16MB"));
+        RaftServerConfigKeys.setStagingTimeout(properties, millis(CHECKPOINT_CHUNK_TIMEOUT_MILLIS));
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf("4MB"));
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.valueOf(5, TimeUnit.SECONDS));
-        RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
-        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, limits.checkpointEntries());
+        RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setCreationGap(properties, 1);
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(properties, false);

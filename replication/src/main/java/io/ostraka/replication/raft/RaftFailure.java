@@ -1,7 +1,6 @@
 package io.ostraka.replication.raft;
 
 import java.nio.file.Path;
-import org.apache.ratis.protocol.exceptions.ChecksumException;
 
 /** The library failed where it must not: this member can take no part any more. */
 public final class RaftFailure extends RuntimeException {
@@ -9,8 +8,7 @@ public final class RaftFailure extends RuntimeException {
 
     /** What to do about a member whose files are damaged. */
     static final String FILL_AGAIN =
-            "Empty this member's folder, remove it from its set and add it again: then it is filled."
-                    + " If no other member has the data, docs/operations/README.md tells how to begin anew from this copy.";
+            "Resync this member: empty its data directory, then rs.remove() and rs.add() it. See docs/operations/recovery.md.";
 
     RaftFailure(String message, Throwable cause) {
         super(message, cause);
@@ -22,9 +20,11 @@ public final class RaftFailure extends RuntimeException {
         while (root.getCause() != null) {
             root = root.getCause();
         }
-        String why = root instanceof ChecksumException
-                ? "a file log_* of its log is damaged. " + root.getMessage()
-                : root.getMessage() == null ? root.toString() : root.getMessage();
+        String why = root.getMessage() == null ? root.toString() : root.getMessage();
         return new RaftFailure("replica set " + set + " cannot be opened from " + folder + ": " + why, failed);
+    }
+
+    static RaftFailure damaged(Path file, String problem) {
+        return new RaftFailure(file + " " + problem + ". " + FILL_AGAIN, null);
     }
 }

@@ -65,6 +65,9 @@ public final class RaftGroup implements ReplicaGroup {
     /** Entries submitted and not yet answered. More would only make smaller batches. */
     private static final int IN_FLIGHT = 2;
 
+    /** Ratis closes a removed member first and reports the removal afterwards. */
+    private static final long REMOVAL_NOTICE_NANOS = 10_000_000_000L;
+
     private static final long REPLAY_LOOK_NANOS = 5_000_000;
 
     /**
@@ -111,6 +114,9 @@ public final class RaftGroup implements ReplicaGroup {
     private volatile long frozenUntil;
     private volatile boolean withheld;
     private volatile boolean closed;
+    private volatile boolean removed;
+    private volatile Throwable failure;
+    private volatile long lastRunningNanos;
 
     private RaftGroup(Settings settings, UUID incarnation, Optional<List<RaftMember>> members, boolean reopened)
             throws IOException {
@@ -121,14 +127,17 @@ public final class RaftGroup implements ReplicaGroup {
         KeptConfiguration configuration = new KeptConfiguration(settings.folder(), incarnation);
         groupId = RaftGroupId.valueOf(incarnation);
         peerId = RaftPeerId.valueOf(settings.self().toString());
+        Path directory = settings.folder().resolve(incarnation.toString());
         if (reopened) {
-            votes.check(settings.folder().resolve(incarnation.toString()));
+            votes.check(directory);
             configuration.restore();
+            LogRecovery.run(directory, incarnation, settings.state());
         } else if (members.filter(this::isAlone).isPresent()) {
             votes.begin(members.get().getFirst());
         }
         origin = settings.ids().random();
         frozenUntil = settings.clock().nanos();
+        lastRunningNanos = frozenUntil;
         queue = new ProposalQueue(settings.limits());
         events = Executors.newSingleThreadExecutor(Thread.ofPlatform()
                 .daemon()
@@ -139,7 +148,12 @@ public final class RaftGroup implements ReplicaGroup {
         parameters.put(MemberRpcType.TIMEOUT, settings.times().request(), Long.class);
         parameters.put(MemberRpcType.FROZEN, this::isFrozen, BooleanSupplier.class);
         parameters.put(MemberRpcType.VOTES, votes, Votes.class);
-        applier = new EntryApplier(incarnation, settings.state(), configuration, fates, new Observer());
+        LogRetention retention = new LogRetention(directory, settings.log(), settings.clock());
+        IncomingCheckpoint incoming = new IncomingCheckpoint(directory);
+        parameters.put(MemberRpcType.RETENTION, retention, LogRetention.class);
+        parameters.put(MemberRpcType.INCOMING, incoming, IncomingCheckpoint.class);
+        applier = new EntryApplier(
+                incarnation, settings.state(), configuration, fates, retention, incoming, new Observer());
         RaftServer.Builder builder = RaftServer.newBuilder()
                 .setServerId(peerId)
                 .setStateMachineRegistry(_ -> applier)
@@ -151,8 +165,11 @@ public final class RaftGroup implements ReplicaGroup {
         first.ifPresent(all -> builder.setGroup(org.apache.ratis.protocol.RaftGroup.valueOf(
                 groupId, all.stream().map(RaftMember::peer).toList())));
         server = builder.build();
-        submitter =
-                Thread.ofPlatform().daemon().name("propose-" + settings.name()).unstarted(this::run);
+        submitter = Thread.ofPlatform()
+                .daemon()
+                .name("propose-" + settings.name())
+                .uncaughtExceptionHandler((_, cause) -> fail(cause))
+                .unstarted(this::run);
     }
 
     private boolean isAlone(List<RaftMember> members) {
@@ -176,14 +193,22 @@ public final class RaftGroup implements ReplicaGroup {
 
     private static RaftGroup open(
             Settings settings, UUID incarnation, Optional<List<RaftMember>> members, boolean reopened) {
+        RaftGroup group = null;
         try {
-            RaftGroup group = new RaftGroup(settings, incarnation, members, reopened);
+            group = new RaftGroup(settings, incarnation, members, reopened);
             group.server.start();
             group.awaitReplay();
+            if (group.failure != null) {
+                throw new IOException(group.failure);
+            }
             group.submitter.start();
             return group;
         } catch (IOException | RuntimeException failed) {
-            throw RaftFailure.opening(settings.name(), settings.folder(), failed);
+            if (group != null) {
+                group.close();
+            }
+            throw LogRecovery.findDamagedSegment(settings.folder().resolve(incarnation.toString()))
+                    .orElseGet(() -> RaftFailure.opening(settings.name(), settings.folder(), failed));
         }
     }
 
@@ -226,7 +251,7 @@ public final class RaftGroup implements ReplicaGroup {
                     "the write needs %d bytes in the log; the most is %d. Write fewer or smaller documents at once.",
                     pending.bytes(), settings.limits().proposalBytes()));
         }
-        if (queue.isFull()) {
+        if (queue.isFull(pending)) {
             return refused(TEMPORARILY_UNAVAILABLE.because("too many writes wait for the replica set; try again"));
         }
         synchronized (this) {
@@ -345,6 +370,9 @@ public final class RaftGroup implements ReplicaGroup {
                 LOG.debug("{} ended while the replica set was closed", thread.getName(), failed);
             } else {
                 LOG.error("{} failed", thread.getName(), failed);
+                if (failed instanceof Error) {
+                    fail(failed);
+                }
             }
         }
     }
@@ -367,13 +395,46 @@ public final class RaftGroup implements ReplicaGroup {
         }
 
         @Override
-        public void applied(long bytesSinceCheckpoint) {
-            if (bytesSinceCheckpoint >= settings.log().checkpointBytes() && savingAsked.compareAndSet(false, true)) {
+        public void failed(Throwable cause) {
+            fail(cause);
+        }
+
+        @Override
+        public void removed() {
+            removed = true;
+            changed();
+        }
+
+        @Override
+        public void applied(long bytes, long entries) {
+            boolean due = bytes >= settings.log().checkpointBytes()
+                    || entries >= settings.log().checkpointEntries();
+            if (due && savingAsked.compareAndSet(false, true)) {
                 onEvents(() -> {
                     CompletableFuture<Void> unused = save().whenComplete((_, _) -> savingAsked.set(false));
                 });
             }
         }
+    }
+
+    private void fail(Throwable cause) {
+        if (!closed && failure == null) {
+            failure = cause;
+            withheld = true;
+            endLeadership();
+            onEvents(this::tell);
+        }
+    }
+
+    @Override
+    public Optional<Throwable> failure() {
+        long now = settings.clock().nanos();
+        if (closed || removed || !hasEnded()) {
+            lastRunningNanos = now;
+        } else if (now - lastRunningNanos > REMOVAL_NOTICE_NANOS) {
+            fail(new RaftFailure("Replication of " + settings.name() + " has stopped; the log has the cause", null));
+        }
+        return Optional.ofNullable(failure);
     }
 
     private void onEvents(Runnable action) {

@@ -66,7 +66,7 @@ class RaftGroupTest {
                     transport,
                     ReplicationLimits.DEFAULT,
                     TIMES,
-                    new RaftLimits(1_000_000, 1L << 40, kept, 4 << 20),
+                    new RaftLimits(1_000_000, 1L << 40, kept, (long) kept << 20, 4 << 20),
                     Clock.SYSTEM,
                     Ids.system());
         }

@@ -2,6 +2,7 @@ package io.ostraka.router.cluster;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.ShardAnswer;
@@ -11,12 +12,14 @@ import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.common.Small;
+import io.ostraka.wire.request.FeatureCompatibilityRequest;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
+import org.bson.BsonString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,12 +46,32 @@ final class OnAllPrimaries {
 
     List<Command<?>> all() {
         return List.of(
+                new Small(
+                        FeatureCompatibilityRequest.NAME,
+                        Needs.admin(FeatureCompatibilityRequest.NAME, Needs.Kind.CONTROL),
+                        this::upgradeFormat),
                 new Small("fsync", Needs.admin("fsync", Needs.Kind.CONTROL), this::fsync),
                 new Small(
                         "fsyncUnlock",
                         Needs.admin("fsyncUnlock", Needs.Kind.CONTROL),
                         (_, operation) -> new BsonDocument("all", everywhere(UNLOCK, false, operation))),
                 new Small("appendOplogNote", Needs.admin("appendOplogNote", Needs.Kind.WRITE), this::note));
+    }
+
+    /** The config servers come last, so their format version implies that every shard supports it. */
+    private BsonDocument upgradeFormat(Fields fields, Operation operation) {
+        BsonString version =
+                new BsonString(FeatureCompatibilityRequest.parse(fields).version());
+        try {
+            BsonDocument unused =
+                    everywhere(new BsonDocument(FeatureCompatibilityRequest.INTERNAL_NAME, version), false, operation);
+            return new BsonDocument();
+        } catch (CommandException e) {
+            throw e.code() == ErrorCode.COMMAND_NOT_FOUND
+                    ? ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
+                            "Cannot set the feature compatibility version: a shard or config server runs an older release. Upgrade it, then retry.")
+                    : e;
+        }
     }
 
     private BsonDocument note(Fields fields, Operation operation) {

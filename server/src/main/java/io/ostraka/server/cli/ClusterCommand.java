@@ -115,6 +115,7 @@ final class ClusterCommand {
             StartupWarnings.bound(settings.bindIps());
             ProcessHooks hooks = hooks(console, serverLog);
             console.catchSignals(STOP_SECONDS);
+            console.abortOnFatalErrors();
             console.onUserSignal(serverLog::rotate);
             try (EmbeddedCluster cluster = EmbeddedCluster.start(settings, serverLog, hooks)) {
                 console.out().println(greeting(cluster));
@@ -140,6 +141,11 @@ final class ClusterCommand {
             @Override
             public void shutdown(boolean force) {
                 console.stop();
+            }
+
+            @Override
+            public void failed(Throwable cause) {
+                console.abort(cause);
             }
         };
     }

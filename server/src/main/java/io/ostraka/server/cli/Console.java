@@ -1,6 +1,8 @@
 package io.ostraka.server.cli;
 
 import io.ostraka.core.Allowed;
+import io.ostraka.core.time.Clock;
+import io.ostraka.server.process.Watchdog;
 import java.io.PrintStream;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.CountDownLatch;
@@ -78,6 +80,30 @@ final class Console {
         } catch (ReflectiveOperationException | IllegalArgumentException none) {
             LOG.debug("SIGUSR1 cannot be had here; use the logRotate command", none);
         }
+    }
+
+    /** Exits at once. No shutdown code runs, since it may depend on what failed; acknowledged writes are on disk. */
+    void abort(Throwable cause) {
+        try {
+            LOG.error("Exiting after a fatal error: {}", cause.toString(), cause);
+            System.out.flush();
+        } finally {
+            Runtime.getRuntime().halt(ExitCode.FATAL.number());
+        }
+    }
+
+    /** Aborts when a background thread dies of an {@link Error} or virtual threads stop running. */
+    void abortOnFatalErrors() {
+        Thread.setDefaultUncaughtExceptionHandler((thread, cause) -> {
+            if (cause instanceof Error) {
+                abort(cause);
+            }
+            LOG.error("Thread {} ended unexpectedly", thread.getName(), cause);
+        });
+        Thread unused = Thread.ofPlatform()
+                .daemon()
+                .name("watchdog")
+                .start(new Watchdog(Thread::startVirtualThread, Clock.SYSTEM, this::abort));
     }
 
     /** Asks for the end. */

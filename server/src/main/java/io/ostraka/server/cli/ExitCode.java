@@ -4,6 +4,7 @@ package io.ostraka.server.cli;
 enum ExitCode {
     CLEAN(0),
     BAD_OPTION(2),
+    FATAL(14),
     PORT_IN_USE(48),
     FAILED(100);
 

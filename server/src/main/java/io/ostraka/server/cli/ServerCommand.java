@@ -89,6 +89,7 @@ final class ServerCommand {
             StartupWarnings.files(settings.maxConns());
             ProcessSettings process = process(settings, log, arguments);
             console.catchSignals(STOP_SECONDS);
+            console.abortOnFatalErrors();
             console.onUserSignal(log::rotate);
             AutoCloseable server = start(process, settings);
             try {
@@ -149,6 +150,11 @@ final class ServerCommand {
             public void shutdown(boolean force) {
                 console.stop();
             }
+
+            @Override
+            public void failed(Throwable cause) {
+                console.abort(cause);
+            }
         };
         return new ProcessSettings(
                 settings.bindIps(),
@@ -176,9 +182,13 @@ final class ServerCommand {
                 throw new StartRefused("The data folder " + settings.dbpath()
                         + " does not exist. Make it, or name another with --dbpath.");
             }
-            resources = StorageResources.open(StorageLimits.DEFAULT.withDiskReserve(
-                    number(settings, MemberProcess.DISK_RESERVE, StorageLimits.DEFAULT.diskReserveBytes() >> 20)
-                            << 20));
+            resources = StorageResources.open(StorageLimits.DEFAULT
+                    .withVerification(
+                            number(settings, "startupVerificationMegabytes", StorageLimits.DEFAULT.verifyBytes() >> 20)
+                                    << 20)
+                    .withDiskReserve(
+                            number(settings, MemberProcess.DISK_RESERVE, StorageLimits.DEFAULT.diskReserveBytes() >> 20)
+                                    << 20));
             try {
                 member = MemberProcess.start(
                         process,

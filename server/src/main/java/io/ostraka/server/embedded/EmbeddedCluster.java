@@ -29,6 +29,7 @@ import io.ostraka.wire.transport.Sockets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -334,6 +335,13 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** How many shards there are. */
     public int shards() {
         return shards.size();
+    }
+
+    /** Returns the fatal errors of members that have stopped, by {@code host:port}. The other members keep running. */
+    public Map<String, Throwable> failures() {
+        Map<String, Throwable> failures = new LinkedHashMap<>();
+        processes.forEach(process -> process.failure().ifPresent(cause -> failures.put(process.address(), cause)));
+        return failures;
     }
 
     /** Where the data lies. */

@@ -29,6 +29,7 @@ import io.ostraka.wire.common.CommonCommands;
 import io.ostraka.wire.common.ConnPoolStatsCommand;
 import io.ostraka.wire.common.DropConnectionsCommand;
 import io.ostraka.wire.common.Parameters;
+import io.ostraka.wire.common.ProcessHooks;
 import io.ostraka.wire.common.RefreshCounters;
 import io.ostraka.wire.common.Role;
 import java.nio.file.Path;
@@ -43,6 +44,8 @@ import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonValue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A {@code mongod}: one member of a set, alone, as a shard, or as a config server. */
 public final class MemberProcess implements AutoCloseable {
@@ -98,10 +101,14 @@ public final class MemberProcess implements AutoCloseable {
     /** An exabyte: more than any disk has, so that writes can be stopped by hand. */
     private static final long MAX_DISK_RESERVE = 1L << 40;
 
+    private static final Logger LOG = LoggerFactory.getLogger("CONTROL");
+
     private final Foundation foundation;
     private final Settings settings;
     private final Member member;
     private final ClusterRole cluster;
+    private volatile Throwable failure;
+    private boolean closed;
 
     private MemberProcess(ProcessSettings process, Settings settings) {
         this.settings = settings;
@@ -122,8 +129,8 @@ public final class MemberProcess implements AutoCloseable {
             member.set().group().watch(foundation::roleChanged);
             foundation.whenSessionEnds(member.transactions()::sessionEnded);
             foundation.serve(table(), member.clock(), member.concerns(), member.rules());
-            foundation.everySecond(
-                    () -> member.transactions().expire(process.clock().nanos()));
+            foundation.everySecond(() -> member.failure()
+                    .ifPresentOrElse(cause -> failStop(cause, process.hooks()), member::runMaintenance));
         } catch (RuntimeException e) {
             client.completeExceptionally(e);
             foundation.close();
@@ -132,6 +139,23 @@ public final class MemberProcess implements AutoCloseable {
             }
             throw e;
         }
+    }
+
+    private void failStop(Throwable cause, ProcessHooks hooks) {
+        if (failure == null) {
+            failure = cause;
+            LOG.atError()
+                    .addKeyValue("id", 23089)
+                    .setCause(cause)
+                    .log("Member {} is stopping after a fatal error: {}", address(), cause.toString());
+            hooks.failed(cause);
+            Thread unused = Thread.ofPlatform().daemon().name("fail-stop").start(this::close);
+        }
+    }
+
+    /** Returns the error after which this member closed itself. */
+    public Optional<Throwable> failure() {
+        return Optional.ofNullable(failure);
     }
 
     private MemberSettings memberSettings(
@@ -145,7 +169,12 @@ public final class MemberProcess implements AutoCloseable {
                 ReplicationLimits.DEFAULT,
                 settings.oplog,
                 settings.kind == Kind.ALONE ? PlacementGuard.OPEN : guard,
-                new SetOpening(settings.waits, settings.alone, client::join, RaftTimes.DEFAULT, RaftLimits.DEFAULT),
+                new SetOpening(
+                        settings.waits,
+                        settings.alone,
+                        client::join,
+                        RaftTimes.DEFAULT,
+                        RaftLimits.forOplog(settings.oplog.bytes())),
                 process.clock(),
                 process.ids());
     }
@@ -190,6 +219,7 @@ public final class MemberProcess implements AutoCloseable {
     private CommandTable table() {
         Map<String, Supplier<? extends BsonValue>> sections = new LinkedHashMap<>(MemberSections.of(member));
         sections.putAll(cluster.sections());
+        sections.put("dataFormatVersion", () -> new BsonInt32(member.formatVersion()));
         CommonCommands.Parts common = foundation.common(role(), parameters(), sections);
         List<Command<?>> all = new ArrayList<>(CommonCommands.of(common));
         all.addAll(CommonCommands.ofOperations(common));
@@ -278,7 +308,11 @@ public final class MemberProcess implements AutoCloseable {
 
     /** Stops: no new requests, then the background work, then the store. */
     @Override
-    public void close() {
+    public synchronized void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
         foundation.close();
         member.close();
     }

@@ -20,8 +20,11 @@ public record StartParameters(Duration sessionTimeout, boolean testCommands, Map
     public static final StartParameters DEFAULT = new StartParameters(Sessions.TIMEOUT, false, Map.of());
 
     /** Read elsewhere, before there is a table of parameters. */
-    private static final List<String> READ_BEFORE =
-            List.of("localLogicalSessionTimeoutMinutes", "enableTestCommands", "orphanCleanupDelaySecs");
+    private static final List<String> READ_BEFORE = List.of(
+            "localLogicalSessionTimeoutMinutes",
+            "enableTestCommands",
+            "orphanCleanupDelaySecs",
+            "startupVerificationMegabytes");
 
     public StartParameters {
         others = Map.copyOf(others);

@@ -1,8 +1,6 @@
 package io.ostraka.wire.common;
 
-import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
-import static io.ostraka.core.error.ErrorCode.SET_FCV_WITHOUT_CONFIRM;
 
 import io.ostraka.core.time.Clock;
 import io.ostraka.wire.command.Command;
@@ -53,10 +51,6 @@ final class AboutCommands {
                 new Small("logRotate", Needs.admin("logRotate", Needs.Kind.CONTROL), (_, _) -> rotate()),
                 new Small("ping", ANYBODY, (_, _) -> new BsonDocument()),
                 new Small("rolesInfo", Needs.database("viewRole", Needs.Kind.STATELESS), (_, _) -> none("roles")),
-                new Small(
-                        "setFeatureCompatibilityVersion",
-                        Needs.admin("setFeatureCompatibilityVersion", Needs.Kind.CONTROL),
-                        (fields, _) -> setCompatibility(fields)),
                 new Small("shutdown", Needs.admin("shutdown", Needs.Kind.CONTROL), (fields, _) -> shutdown(fields)),
                 new Small("usersInfo", Needs.database("viewUser", Needs.Kind.STATELESS), (_, _) -> none("users")),
                 new Small("whatsmyuri", ANYBODY, (_, operation) -> whoAmI(operation)));
@@ -171,19 +165,6 @@ final class AboutCommands {
 
     private BsonDocument rotate() {
         hooks.rotateLog();
-        return new BsonDocument();
-    }
-
-    private static BsonDocument setCompatibility(Fields fields) {
-        if (!fields.ownString().equals("8.0")) {
-            throw BAD_VALUE.because(
-                    "Invalid feature compatibility version value '%s'; expected '8.0'", fields.ownString());
-        }
-        if (!fields.bool("confirm", false)) {
-            throw SET_FCV_WITHOUT_CONFIRM.because(
-                    "Once you have upgraded to 8.0, you will not be able to downgrade; run the command again with "
-                            + "'confirm: true'");
-        }
         return new BsonDocument();
     }
 

@@ -24,6 +24,9 @@ public interface ProcessHooks {
      */
     void shutdown(boolean force);
 
+    /** Reports that a member's store or a vital thread has failed. The member closes itself. Must not block. */
+    default void failed(Throwable cause) {}
+
     /** Of a process that others run: neither its log nor its end is a client's matter. */
     ProcessHooks NONE = new ProcessHooks() {
         @Override

@@ -1,0 +1,200 @@
+package io.ostraka.core.memory;
+
+import io.ostraka.core.time.Bell;
+import io.ostraka.core.time.Clock;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedSet;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Accounts for the heap held by work in progress. Each {@link Use} has a share of the budget, and all uses together stay
+ * within its capacity. Thread-safe.
+ *
+ * <p>The oldest reservation of each use may exceed the limits when it {@linkplain Reservation#growTo waits}. This admits
+ * a request larger than its share and prevents deadlock between reservations, including those of a router and a shard in
+ * one JVM.
+ */
+@NullMarked
+public final class MemoryBudget {
+    /** Half of this JVM's heap. All members and routers in the JVM share it, because they share the heap. */
+    public static final MemoryBudget HEAP =
+            new MemoryBudget(Runtime.getRuntime().maxMemory() / 2);
+
+    private static final long INTERRUPT_CHECK_NANOS = 50_000_000;
+
+    /** The purpose of a reservation, with its maximum percentage of the budget. */
+    public enum Use {
+        /** Client requests, including the proposals built from them. */
+        CLIENT_REQUESTS("clientRequests", 25),
+        /** Requests from routers and other members. */
+        CLUSTER_REQUESTS("clusterRequests", 25),
+        /** Large documents read from storage, including the replies and proposals built from them. */
+        DOCUMENTS("documents", 50),
+        /** Cursor batches being built, and replies received from other processes. */
+        REPLIES("replies", 50),
+        /** Sorts, groups and other query operators. */
+        OPERATORS("operators", 60),
+        /** Cursors and transactions, which hold memory between requests. */
+        RETAINED("cursorsAndTransactions", 50);
+
+        private final String label;
+        private final int percent;
+
+        Use(String label, int percent) {
+            this.label = label;
+            this.percent = percent;
+        }
+
+        /** The field name in {@code serverStatus}. */
+        public String label() {
+            return label;
+        }
+    }
+
+    private static final class Share {
+        final SequencedSet<Reservation> holders = new LinkedHashSet<>();
+        final SequencedSet<Reservation> waiters = new LinkedHashSet<>();
+        long bytes;
+    }
+
+    private final long capacity;
+    private final Map<Use, Share> shares = new EnumMap<>(Use.class);
+    private final Bell released = new Bell();
+    private long total;
+
+    public MemoryBudget(long capacity) {
+        this.capacity = capacity;
+    }
+
+    public long capacity() {
+        return capacity;
+    }
+
+    public long limit(Use use) {
+        return capacity * use.percent / 100;
+    }
+
+    public synchronized long reserved(Use use) {
+        return share(use).bytes;
+    }
+
+    public synchronized int waiting(Use use) {
+        return share(use).waiters.size();
+    }
+
+    /** Creates an empty reservation. The caller must close it. */
+    public Reservation open(Use use) {
+        return new Reservation(use);
+    }
+
+    private Share share(Use use) {
+        return shares.computeIfAbsent(use, _ -> new Share());
+    }
+
+    /** The bytes reserved by one holder. It can grow again after it was closed. */
+    public final class Reservation implements AutoCloseable {
+        private final Use use;
+        private volatile long bytes;
+
+        private Reservation(Use use) {
+            this.use = use;
+        }
+
+        public long bytes() {
+            return bytes;
+        }
+
+        /** Grows to {@code size} bytes if they fit the limits now and no other reservation is waiting. */
+        public boolean tryGrowTo(long size) {
+            if (size <= bytes) {
+                return true;
+            }
+            synchronized (MemoryBudget.this) {
+                boolean granted = share(use).waiters.isEmpty() && fits(size);
+                if (granted) {
+                    resize(Math.max(size, bytes));
+                }
+                return granted;
+            }
+        }
+
+        /**
+         * Grows to {@code size} bytes, waiting in arrival order.
+         *
+         * @param interruption polled while waiting; throws to end the wait
+         * @return false if the timeout elapsed or the thread was interrupted
+         */
+        public boolean growTo(long size, Clock clock, long timeoutNanos, Runnable interruption) {
+            if (tryGrowTo(size)) {
+                return true;
+            }
+            long start = clock.nanos();
+            try {
+                while (!released.await(() -> growInTurn(size), clock, Math.min(timeoutNanos, INTERRUPT_CHECK_NANOS))) {
+                    interruption.run();
+                    if (clock.nanos() - start >= timeoutNanos) {
+                        return false;
+                    }
+                }
+                return true;
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return false;
+            } finally {
+                synchronized (MemoryBudget.this) {
+                    share(use).waiters.remove(this);
+                }
+                released.ring();
+            }
+        }
+
+        private boolean growInTurn(long size) {
+            synchronized (MemoryBudget.this) {
+                Share share = share(use);
+                share.waiters.add(this);
+                // Holders skip the queue: they release memory only by finishing.
+                boolean next = bytes > 0 || equals(share.waiters.getFirst());
+                boolean oldest = share.holders.isEmpty() || equals(share.holders.getFirst());
+                boolean granted = next && (oldest || fits(size));
+                if (granted) {
+                    resize(Math.max(size, bytes));
+                }
+                return granted;
+            }
+        }
+
+        private boolean fits(long size) {
+            long more = size - bytes;
+            return share(use).bytes + more <= limit(use) && total + more <= capacity;
+        }
+
+        private void resize(long size) {
+            Share share = share(use);
+            share.bytes += size - bytes;
+            total += size - bytes;
+            bytes = size;
+            if (size == 0) {
+                share.holders.remove(this);
+            } else {
+                share.holders.add(this);
+            }
+        }
+
+        /** Releases everything above {@code size} bytes. */
+        public void shrinkTo(long size) {
+            if (size < bytes) {
+                synchronized (MemoryBudget.this) {
+                    resize(Math.min(size, bytes));
+                }
+                released.ring();
+            }
+        }
+
+        @Override
+        public void close() {
+            shrinkTo(0);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package io.ostraka.replication.raft;
+
+import io.ostraka.core.time.Clock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Decides how much of the Raft log is kept behind a checkpoint. A follower that is syncing or catching up holds the log
+ * for as long as disk and heap allow. An unreachable follower holds at most {@link RaftLimits#keptBytes}. Thread-safe.
+ */
+@NullMarked
+final class LogRetention {
+    /** A follower counts as reachable for this long after a reply, and as a follower for this long after a request. */
+    private static final long CONTACT_NANOS = TimeUnit.SECONDS.toNanos(90);
+
+    /** Ratis keeps about 100 bytes of heap per log entry; this limits them to a tenth of the heap. */
+    private static final long MAX_ENTRIES = Runtime.getRuntime().maxMemory() / 1_000;
+
+    private enum State {
+        SYNCING,
+        REPLICATING,
+        UNREACHABLE
+    }
+
+    private record Follower(State state, long matchIndex, long contactNanos) {}
+
+    private final Path group;
+    private final RaftLimits limits;
+    private final Clock clock;
+    private final Map<String, Follower> followers = new ConcurrentHashMap<>();
+
+    LogRetention(Path group, RaftLimits limits, Clock clock) {
+        this.group = group;
+        this.limits = limits;
+        this.clock = clock;
+    }
+
+    /** Records that a follower accepted part of the checkpoint at {@code index}. */
+    void syncing(String follower, long index) {
+        followers.put(follower, new Follower(State.SYNCING, index, clock.nanos()));
+    }
+
+    /** Records that a follower's log ends at {@code index}. */
+    void replicating(String follower, long index) {
+        followers.put(follower, new Follower(State.REPLICATING, index, clock.nanos()));
+    }
+
+    /** Records a failed request. Completed syncs are expensive to repeat, so they survive a short outage. */
+    void unreachable(String follower, long index) {
+        followers.compute(
+                follower,
+                (_, known) -> known != null && known.state() == State.SYNCING && isRecent(known)
+                        ? known
+                        : new Follower(State.UNREACHABLE, known == null ? index : known.matchIndex(), clock.nanos()));
+    }
+
+    private boolean isRecent(Follower follower) {
+        return clock.nanos() - follower.contactNanos() < CONTACT_NANOS;
+    }
+
+    /** Whether the current checkpoint is being sent and must not be replaced yet. */
+    boolean defersCheckpoint(long appliedIndex) throws IOException {
+        long oldest = oldestIndex(State.SYNCING, appliedIndex);
+        return oldest < appliedIndex && oldest >= resourceFloor(appliedIndex);
+    }
+
+    /** Returns the last index that may be removed from the log after a checkpoint. */
+    long truncationIndex(long checkpointIndex) throws IOException {
+        long wanted = oldestIndex(State.UNREACHABLE, checkpointIndex - limits.keptEntries());
+        long keepFrom = oldestIndex(State.REPLICATING, Math.max(wanted, floor(limits.keptBytes())));
+        return Math.min(checkpointIndex, Math.max(keepFrom, resourceFloor(checkpointIndex))) - 1;
+    }
+
+    private long oldestIndex(State state, long atMost) {
+        followers.values().removeIf(follower -> !isRecent(follower));
+        return followers.values().stream()
+                .filter(follower -> follower.state() == state)
+                .mapToLong(Follower::matchIndex)
+                .reduce(atMost, Math::min);
+    }
+
+    /** The log may grow until it is as large as the remaining free disk space. */
+    private long resourceFloor(long index) throws IOException {
+        return Math.max(index - MAX_ENTRIES, floor(Files.getFileStore(group).getUsableSpace()));
+    }
+
+    /** Returns the first index of the newest segments that hold {@code bytes}, or 0 if the log is smaller. */
+    private long floor(long bytes) throws IOException {
+        long total = 0;
+        for (SegmentFile segment : SegmentFile.list(group).reversed()) {
+            total += segment.path().toFile().length();
+            if (total > bytes) {
+                return segment.first();
+            }
+        }
+        return 0;
+    }
+}

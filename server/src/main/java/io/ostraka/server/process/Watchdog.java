@@ -1,0 +1,64 @@
+package io.ostraka.server.process;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import io.ostraka.core.file.Directories;
+import io.ostraka.core.time.Clock;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Detects that all carrier threads are blocked, logs a thread dump and reports the failure. Run it on a platform thread. */
+@NullMarked
+public final class Watchdog implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger("CONTROL");
+    private static final long INTERVAL_NANOS = 1_000_000_000;
+
+    /** Checks are counted, not timed, so that a suspended process or a long GC pause is one missed check. */
+    private static final int MAX_MISSED_CHECKS = 60;
+
+    private final Executor virtualThreads;
+    private final Clock clock;
+    private final Consumer<Throwable> onStall;
+
+    public Watchdog(Executor virtualThreads, Clock clock, Consumer<Throwable> onStall) {
+        this.virtualThreads = virtualThreads;
+        this.clock = clock;
+        this.onStall = onStall;
+    }
+
+    @Override
+    public void run() {
+        AtomicInteger missed = new AtomicInteger();
+        while (missed.getAndIncrement() < MAX_MISSED_CHECKS) {
+            virtualThreads.execute(() -> missed.set(0));
+            clock.pause(INTERVAL_NANOS);
+        }
+        try {
+            logThreadDump();
+        } catch (IOException e) {
+            LOG.error("Cannot write a thread dump", e);
+        } finally {
+            onStall.accept(
+                    new IllegalStateException("No virtual thread has run for " + MAX_MISSED_CHECKS + " seconds"));
+        }
+    }
+
+    private static void logThreadDump() throws IOException {
+        Path directory = Files.createTempDirectory("ostraka-threads");
+        try {
+            Path dump = directory.resolve("threads.txt").toAbsolutePath();
+            ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                    .dumpThreads(dump.toString(), HotSpotDiagnosticMXBean.ThreadDumpFormat.TEXT_PLAIN);
+            LOG.atError().addKeyValue("threads", Files.readString(dump)).log("Virtual threads have stopped running");
+        } finally {
+            Directories.delete(directory);
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package io.ostraka.storage;
+
+import io.ostraka.core.file.Directories;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects damage that RocksDB would accept as an older or empty store. Runs before RocksDB opens the directory, because
+ * opening it deletes the files that the surviving metadata does not mention.
+ */
+@NullMarked
+final class StoreIntegrity {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreIntegrity.class);
+
+    /** The manifest's name and length when the store was last opened or closed. Advisory, so it is not synced. */
+    private static final String MANIFEST_LENGTH = "ostraka.manifest";
+
+    /** Exists from a storage failure until the table files have been verified. */
+    private static final String FAILED = "ostraka.failed";
+
+    private static final String TABLES = "\\d+\\.sst";
+
+    private StoreIntegrity() {}
+
+    /** Throws an exception that names the first damaged or missing file. */
+    static void check(Path directory) throws IOException {
+        List<Path> journals = Directories.list(directory, "\\d+\\.log");
+        if (!Files.exists(directory.resolve("CURRENT"))
+                && journals.isEmpty()
+                && Directories.list(directory, TABLES).isEmpty()) {
+            return;
+        }
+        Path manifest = manifest(directory);
+        String[] recorded = text(directory.resolve(MANIFEST_LENGTH)).split(" ", -1);
+        boolean known = recorded.length == 3
+                && recorded[0].equals(String.valueOf(manifest.getFileName()))
+                && recorded[1].matches("\\d{1,18}");
+        if (known && Files.size(manifest) < Long.parseLong(recorded[1])) {
+            throw damaged(manifest, "is shorter than recorded in " + MANIFEST_LENGTH);
+        }
+        JournalScanner.Result state = JournalScanner.scan(manifest);
+        if (state == JournalScanner.Result.CORRUPT
+                || (state == JournalScanner.Result.TORN_TAIL && known && recorded[2].equals("closed"))) {
+            throw damaged(manifest, "is corrupt");
+        }
+        if (known && recorded[2].equals("open") && journals.isEmpty()) {
+            throw damaged(directory, "has lost its journal (*.log)");
+        }
+        checkJournals(journals);
+    }
+
+    private static void checkJournals(List<Path> journals) throws IOException {
+        List<Path> written = journals.stream()
+                .filter(file -> file.toFile().length() > 0)
+                .sorted(Comparator.comparingInt(file -> file.toString().length()))
+                .toList();
+        for (Path journal : written) {
+            JournalScanner.Result state = JournalScanner.scan(journal);
+            if (state == JournalScanner.Result.TORN_TAIL && journal.equals(written.getLast())) {
+                LOG.warn("Discarding the incomplete final record of journal {}", journal);
+            } else if (state != JournalScanner.Result.INTACT) {
+                throw damaged(journal, "is corrupt, and starting would discard acknowledged writes");
+            }
+        }
+    }
+
+    private static Path manifest(Path directory) throws IOException {
+        Path current = directory.resolve("CURRENT");
+        String name = text(current);
+        if (!name.matches("MANIFEST-\\d+\n")) {
+            throw damaged(current, "is missing or corrupt");
+        }
+        Path manifest = directory.resolve(name.strip());
+        if (!Files.exists(manifest)) {
+            throw damaged(current, "refers to the missing file " + manifest);
+        }
+        return manifest;
+    }
+
+    static void recordOpen(Path directory) {
+        recordManifest(directory, "open");
+    }
+
+    static void recordClosed(Path directory) {
+        recordManifest(directory, "closed");
+    }
+
+    private static void recordManifest(Path directory, String state) {
+        try {
+            Path manifest = manifest(directory);
+            // A compaction may be appending to an open manifest, so only a closed one has a durable length.
+            long length = state.equals("closed") ? Files.size(manifest) : 0;
+            Files.writeString(directory.resolve(MANIFEST_LENGTH), manifest.getFileName() + " " + length + " " + state);
+        } catch (IOException e) {
+            LOG.warn("Cannot record the manifest length in {}", directory, e);
+        }
+    }
+
+    static void recordFailure(Path directory) {
+        try {
+            Files.writeString(directory.resolve(FAILED), "");
+        } catch (IOException e) {
+            LOG.warn("Cannot record the storage failure in {}", directory, e);
+        }
+    }
+
+    /** Verifies every block of a store that has failed or is at most {@code limitBytes} large; 0 verifies nothing. */
+    static void verifyTables(Path directory, RocksDB store, long limitBytes) throws IOException, RocksDBException {
+        long bytes = Directories.list(directory, TABLES).stream()
+                .mapToLong(file -> file.toFile().length())
+                .sum();
+        if (limitBytes > 0 && (bytes <= limitBytes || Files.exists(directory.resolve(FAILED)))) {
+            store.verifyChecksum();
+            Directories.delete(directory.resolve(FAILED));
+        }
+    }
+
+    private static String text(Path file) throws IOException {
+        return Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+    }
+
+    private static IOException damaged(Path file, String problem) {
+        return new IOException(
+                file + " " + problem + ". Resync this member or restore a backup; see docs/operations/recovery.md");
+    }
+}
