@@ -41,9 +41,5 @@ when { createIndexes: "twins", indexes: [{ key: { a: 1 }, name: "a_1" }] }
 then { ok: 1 }
 when { collMod: "twins", index: { name: "a_1", unique: true } }
 fails InvalidOptions
-when { collMod: "twins", index: { name: "a_1", prepareUnique: true } }
-then { prepareUnique_new: true }
-when { collMod: "twins", index: { name: "a_1", prepareUnique: false } }
-then { prepareUnique_old: true, prepareUnique_new: false }
 when { collMod: "twins", index: { name: "a_1", hidden: true }, dryRun: true }
 fails InvalidOptions

@@ -1,4 +1,5 @@
 # Time series: measurements with a time each, kept as documents.
+covers $_internalPackBucket
 when { drop: "weather" }
 then { ok: 1 }
 when { create: "weather", timeseries: { timeField: "ts", metaField: "sensor", granularity: "minutes" }, expireAfterSeconds: 1000000000 }
@@ -66,9 +67,9 @@ fails TypeMismatch
 when { create: "other", timeseries: { timeField: "t" }, expireAfterSeconds: -1 }
 fails InvalidOptions
 # As tools that dump and restore see it: a bucket a measurement, and buckets of any size taken apart.
-when { find: "system.buckets.weather", sort: { _id: 1 }, limit: 1 }
+when { find: "system.buckets.weather", projection: { _id: 0 }, sort: { "control.min._id": 1 }, limit: 1 }
 docs
-  { _id: 1, control: { version: 1, min: { _id: 1, ts: { $date: "2026-01-01T00:00:00Z" }, t: 20 }, max: { _id: 1, ts: { $date: "2026-01-01T00:00:00Z" }, t: 20 } }, data: { _id: { "0": 1 }, ts: { "0": { $date: "2026-01-01T00:00:00Z" } }, t: { "0": 20 } }, meta: { id: 5 } }
+  { control: { version: 1, min: { _id: 1, ts: { $date: "2026-01-01T00:00:00Z" }, t: 20 }, max: { _id: 1, ts: { $date: "2026-01-01T00:00:00Z" }, t: 20 } }, meta: { id: 5 }, data: { _id: { "0": 1 }, ts: { "0": { $date: "2026-01-01T00:00:00Z" } }, t: { "0": 20 } } }
 when { insert: "system.buckets.weather", documents: [{ _id: 8, control: { version: 1 }, meta: { id: 7 }, data: { ts: { "0": { $date: "2026-02-01T00:00:00Z" }, "1": { $date: "2026-02-02T00:00:00Z" } }, _id: { "0": 8, "1": 9 }, t: { "1": 3 } } }] }
 then { n: 1 }
 when { find: "weather", filter: { "sensor.id": 7 }, sort: { ts: 1 } }

@@ -148,14 +148,14 @@ public final class Router implements AutoCloseable {
                 sessions, services.cursors(), operations, services.gather().transactions()::forget);
         CommonCommands.Parts common = common(parts, operations, ends);
         List<Command<?>> commands = new ArrayList<>(CommonCommands.of(common));
-        ping = new RouterPing(services.config(), parts.process(), parts.clock());
+        ping = new RouterPing(services.config(), services.shards(), parts.process(), parts.clock());
         RulesOfCluster settings = new RulesOfCluster(services, new OtherRouters(services, client), ping.registered());
         commands.addAll(DataCommands.of(
                 services, parts.process(), CommonCommands.currentOperations(common), operations, sessions, settings));
         ClusterConcerns concerns = new ClusterConcerns(services);
         commands.addAll(ClusterCommands.of(services, client, parts.process(), concerns, settings));
         commands.addAll(new TransactionsOnCluster(services).all());
-        FailPoints failPoints = new FailPoints();
+        FailPoints failPoints = new FailPoints(services.cursors());
         if (parts.testCommands()) {
             commands.add(failPoints.command());
         }

@@ -3,6 +3,7 @@ package io.ostraka.router;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.time.Clock;
 import io.ostraka.router.remote.ConfigServers;
+import io.ostraka.router.remote.Shards;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.common.ProcessInfo;
@@ -27,6 +28,7 @@ final class RouterPing implements AutoCloseable {
     private static final long ANSWERS_MILLIS = 5_000;
 
     private final ConfigServers config;
+    private final Shards shards;
     private final ProcessInfo process;
     private final Clock clock;
     private final long created;
@@ -34,8 +36,9 @@ final class RouterPing implements AutoCloseable {
     private final CompletableFuture<Void> registered = new CompletableFuture<>();
     private final Thread thread;
 
-    RouterPing(ConfigServers config, ProcessInfo process, Clock clock) {
+    RouterPing(ConfigServers config, Shards shards, ProcessInfo process, Clock clock) {
         this.config = config;
+        this.shards = shards;
         this.process = process;
         this.clock = clock;
         this.created = clock.wallMillis();
@@ -72,6 +75,10 @@ final class RouterPing implements AutoCloseable {
                     config.ask(command, Operation.ofProcess("ping", "admin", Deadline.in(clock, ANSWERS_MILLIS)));
             LOG.trace("the config servers know this router: {}", reply);
             boolean unused = registered.complete(null);
+            // An idle router must follow membership changes while it can still reach a member it knows.
+            Operation discovery = Operation.ofProcess("hello", "admin", Deadline.in(clock, ANSWERS_MILLIS));
+            config.set().discover(discovery);
+            shards.refreshIfLoaded(discovery);
         } catch (CommandException away) {
             LOG.debug("the config servers do not answer the ping", away);
         }

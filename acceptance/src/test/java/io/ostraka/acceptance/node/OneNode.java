@@ -129,7 +129,7 @@ public final class OneNode implements AutoCloseable {
                 process,
                 () -> dispatcher.counters().usage(),
                 Map.of("$listLocalSessions", (_, _, _, _) -> sessions.shown()))));
-        FailPoints failPoints = new FailPoints();
+        FailPoints failPoints = new FailPoints(cursors);
         all.add(failPoints.command());
         dispatcher = new Dispatcher(
                 CommandTable.of(Transactional.wrap(member, all)),

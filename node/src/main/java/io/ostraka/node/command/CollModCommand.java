@@ -10,6 +10,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ListedOptions;
 import io.ostraka.node.catalog.ResolvedView;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.write.CollectionWriter;
@@ -118,7 +119,7 @@ final class CollModCommand implements Command<CollModRequest> {
                             : "option not supported on a view: name 'viewOn' and 'pipeline' instead");
         }
         if (!changesView) {
-            return CollectionOptions.validated(
+            BsonDocument changed = CollectionOptions.validated(
                     CollectionOptions.imaged(
                             KindOptions.changed(
                                     CappedBounds.changed(entry, request.cappedSize(), request.cappedMax()), request),
@@ -128,6 +129,10 @@ final class CollModCommand implements Command<CollModRequest> {
                     request.validator(),
                     request.validationLevel(),
                     request.validationAction());
+            boolean validation = request.validator().isPresent()
+                    || request.validationLevel().isPresent()
+                    || request.validationAction().isPresent();
+            return validation ? ListedOptions.withValidationDefaults(changed) : changed;
         }
         if (request.viewOn().isEmpty() || request.pipeline().isEmpty()) {
             throw INVALID_OPTIONS.because("Must specify both 'viewOn' and 'pipeline' when modifying a view");
@@ -186,7 +191,8 @@ final class CollModCommand implements Command<CollModRequest> {
             }
             after = after.withExpireAfterSeconds(change.expireAfterSeconds());
         }
-        return guarded(after, change);
+        // Parsing rejects options that this index type cannot have, before they reach the log.
+        return IndexDefinition.parse(guarded(after, change).toDocument()).withName(before.name());
     }
 
     private static IndexDefinition guarded(IndexDefinition before, CollModRequest.Index change) {

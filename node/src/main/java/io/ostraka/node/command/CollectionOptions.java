@@ -61,10 +61,7 @@ final class CollectionOptions {
         });
         level.ifPresent(text -> options.put("validationLevel", new BsonString(text)));
         action.ifPresent(text -> options.put("validationAction", new BsonString(text)));
-        if (options.containsKey("validator")) {
-            options.putIfAbsent("validationLevel", new BsonString("strict"));
-            options.putIfAbsent("validationAction", new BsonString("error"));
-        }
+
         return options;
     }
 

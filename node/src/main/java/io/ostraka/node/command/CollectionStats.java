@@ -42,21 +42,22 @@ final class CollectionStats {
                 : totals.unownedBytes() / Math.max(1, totals.unowned());
         // Shells take numOrphanDocs × avgObjSize off the size to show what a shard owns: so much is put on before.
         long size = totals.ownedBytes() + totals.unowned() * average;
-        row.put("size", size / scale).put("count", totals.owned());
+        row.put("size", Values.integer(size / scale)).put("count", Values.integer(totals.owned()));
         if (totals.documents() > 0) {
-            row.put("avgObjSize", average);
+            row.put("avgObjSize", Values.integer(average));
         }
-        row.put("numOrphanDocs", totals.unowned());
+        row.put("numOrphanDocs", Values.integer(totals.unowned()));
         long storage = collection
                 .filter(entry -> !entry.indexes().isEmpty())
                 .map(this::storageBytes)
                 .orElse(totals.bytes());
-        row.put("storageSize", storage / scale)
+        row.put("storageSize", Values.integer(storage / scale))
                 .put("freeStorageSize", 0)
                 .put("capped", collection.flatMap(CollectionEntry::capped).isPresent());
         collection
                 .flatMap(CollectionEntry::capped)
-                .ifPresent(bounds -> row.put("max", bounds.documents()).put("maxSize", bounds.bytes() / scale));
+                .ifPresent(bounds -> row.put("max", Values.integer(bounds.documents()))
+                        .put("maxSize", Values.integer(bounds.bytes() / scale)));
         List<IndexEntry> indexes = collection.map(CollectionEntry::indexes).orElse(List.of());
         row.put("nindexes", indexes.size()).openArray("indexBuilds");
         int building = 0;
@@ -70,11 +71,11 @@ final class CollectionStats {
         RawBuilder sizes = new RawBuilder();
         for (IndexEntry index : indexes) {
             long bytes = indexBytes(index);
-            sizes.put(index.name(), bytes / scale);
+            sizes.put(index.name(), Values.integer(bytes / scale));
             total += bytes;
         }
-        row.put("totalIndexSize", total / scale)
-                .put("totalSize", (storage + total) / scale)
+        row.put("totalIndexSize", Values.integer(total / scale))
+                .put("totalSize", Values.integer((storage + total) / scale))
                 .put("indexSizes", sizes.build())
                 .put("scaleFactor", scale);
     }
@@ -102,8 +103,7 @@ final class CollectionStats {
                 .put("host", new BsonString(member.settings().address().get()))
                 .put("localTime", new BsonDateTime(member.settings().clock().wallMillis()));
         if (options.get("latencyStats") instanceof BsonDocument wanted) {
-            boolean histograms =
-                    wanted.getBoolean("histograms", BsonBoolean.FALSE).getValue();
+            boolean histograms = Values.isTrue(wanted.get("histograms", BsonBoolean.FALSE));
             row.put("latencyStats", RawDocument.of(usage.latencies(namespace, histograms)));
         }
         if (options.get("storageStats") instanceof BsonDocument wanted) {
@@ -115,9 +115,9 @@ final class CollectionStats {
         if (options.containsKey("count")) {
             row.put(
                     "count",
-                    opened.collection()
+                    Values.integer(opened.collection()
                             .map(entry -> opened.view().totals(entry).owned())
-                            .orElse(0L));
+                            .orElse(0L)));
         }
         if (options.containsKey("queryExecStats")) {
             CollectionScans scans = member.views().scans();

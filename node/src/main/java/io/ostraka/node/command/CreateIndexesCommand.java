@@ -1,14 +1,10 @@
 package io.ostraka.node.command;
 
-import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
-
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.write.IndexWriter;
-import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
@@ -16,7 +12,6 @@ import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.request.CreateIndexesRequest;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * {@code createIndexes}: makes indexes and waits until they are ready.
@@ -52,10 +47,10 @@ final class CreateIndexesCommand implements Command<CreateIndexesRequest> {
     public RawDocument run(CreateIndexesRequest request, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
         member.settings().guard().arrive(operation, namespace);
-        List<IndexDefinition> definitions = request.indexes().stream()
+        List<RawDocument> specs = request.indexes().stream()
                 .map(spec -> request.ignoresUnknown() ? IndexDefinition.known(spec) : spec)
-                .map(spec -> definition(namespace, spec))
                 .toList();
+        List<IndexDefinition> definitions = IndexSpecs.resolve(member, namespace, specs);
         IndexWriter.Created created = member.indexes().create(namespace, definitions, operation);
         RawBuilder reply = new RawBuilder()
                 .put("numIndexesBefore", created.before())
@@ -65,23 +60,5 @@ final class CreateIndexesCommand implements Command<CreateIndexesRequest> {
             reply.put("note", "all indexes already exist");
         }
         return reply.build();
-    }
-
-    /** One that says nothing of a collation has the collection's. */
-    private IndexDefinition definition(Namespace namespace, RawDocument spec) {
-        IndexDefinition definition = IndexDefinition.parse(spec);
-        boolean notOfMeasurements = definition.unique() || definition.method() instanceof AccessMethod.Text;
-        if (notOfMeasurements
-                && member.views()
-                        .catalog()
-                        .find(namespace)
-                        .filter(CollectionEntry::isTimeSeries)
-                        .isPresent()) {
-            throw INVALID_OPTIONS.because(
-                    "%s is a time-series collection, which can have neither unique nor text indexes", namespace);
-        }
-        return spec.find("collation") != null
-                ? definition
-                : definition.withCollation(Reading.collation(member, namespace, Optional.empty()));
     }
 }

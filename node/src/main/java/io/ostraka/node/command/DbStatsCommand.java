@@ -87,7 +87,7 @@ final class DbStatsCommand implements Command<DbStatsCommand.Request> {
         return new Request(
                 fields.database(),
                 CollStatsCommand.scale(fields),
-                fields.wholeNumber("freeStorage", 0) != 0,
+                fields.bool("freeStorage", false),
                 fields.document("counted").map(Counted::of));
     }
 

@@ -4,8 +4,10 @@ import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.member.Member;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
@@ -64,10 +66,18 @@ final class DropIndexesCommand implements Command<DropIndexesRequest> {
     private String named(Namespace namespace, RawDocument pattern) {
         CollectionEntry entry = member.views().catalog().get(namespace);
         List<IndexField> fields = IndexDefinition.fields(pattern);
-        return entry.indexes().stream()
+        entry.checkIsCollection();
+        List<String> names = entry.indexes().stream()
                 .filter(index -> index.definition().fields().equals(fields))
-                .findFirst()
-                .orElseThrow(() -> INDEX_NOT_FOUND.because("can't find index with key: %s", pattern))
-                .name();
+                .map(IndexEntry::name)
+                .toList();
+        if (names.isEmpty()) {
+            throw INDEX_NOT_FOUND.because("can't find index with key: %s", pattern);
+        }
+        if (names.size() > 1) {
+            throw ErrorCode.AMBIGUOUS_INDEX_KEY_PATTERN.because(
+                    "%d indexes found for key: %s, identify by name instead: %s", names.size(), pattern, names);
+        }
+        return names.getFirst();
     }
 }

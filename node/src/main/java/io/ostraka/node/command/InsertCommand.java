@@ -11,6 +11,7 @@ import io.ostraka.node.write.HeldSession;
 import io.ostraka.node.write.Inserter;
 import io.ostraka.node.write.Recorded;
 import io.ostraka.node.write.WriteError;
+import io.ostraka.query.timeseries.BucketInsert;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
@@ -18,9 +19,7 @@ import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.request.InsertRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * {@code insert}: stores documents.
@@ -73,31 +72,15 @@ final class InsertCommand implements Command<InsertRequest> {
 
     /** Buckets of a time series, as a restored dump has them. Sent again, they are refused by the {@code _id}s that are there. */
     private RawDocument unpacked(InsertRequest request, Buckets buckets, Operation operation) {
-        if (member.views().catalog().get(buckets.measurements()).ownership().isPresent()) {
-            throw ILLEGAL_OPERATION.because(
-                    "%s is sharded: insert its measurements, not buckets", buckets.measurements());
+        Namespace series = buckets.series().namespace();
+        if (buckets.series().ownership().isPresent()) {
+            throw ILLEGAL_OPERATION.because("%s is sharded: insert its buckets through a router", series);
         }
-        List<Integer> places = new ArrayList<>();
-        List<RawDocument> measurements = new ArrayList<>();
-        for (int i = 0; i < request.documents().size(); i++) {
-            for (RawDocument measurement :
-                    buckets.measurementsOf(request.documents().get(i))) {
-                places.add(i);
-                measurements.add(measurement);
-            }
-        }
-        Inserter.Outcome outcome = member.inserter(request.bypass())
-                .insert(buckets.measurements(), measurements, request.ordered(), operation);
-        Map<Integer, WriteError> errors = new TreeMap<>();
-        for (WriteError error : outcome.errors()) {
-            int place = places.get(error.index());
-            errors.putIfAbsent(place, new WriteError(place, error.error()));
-        }
-        boolean stopped = request.ordered() && !errors.isEmpty();
-        int whole = stopped
-                ? errors.keySet().iterator().next()
-                : request.documents().size() - errors.size();
-        return WriteReply.finish(new RawBuilder().put("n", whole), List.copyOf(errors.values()));
+        return BucketInsert.run(buckets.layout(), request.documents(), request.ordered(), measurements -> {
+            Inserter.Outcome outcome =
+                    member.inserter(request.bypass()).insert(series, measurements, request.ordered(), operation);
+            return WriteReply.finish(new RawBuilder(), outcome.errors());
+        });
     }
 
     private RawDocument numbered(InsertRequest request, Namespace namespace, HeldSession session, Operation operation) {

@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ListedOptions;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.ShownCollection;
 import io.ostraka.node.view.View;
@@ -65,8 +66,8 @@ final class ListCollectionsCommand implements Command<ListCollectionsRequest> {
                     .forEach(all::add);
             shown = all.stream()
                     .filter(entry -> !entry.namespace().equals(Catalog.SET_CONFIG))
+                    .filter(entry -> request.filter().isEmpty() || wanted.test(shown(entry, false)))
                     .map(entry -> shown(entry, request.nameOnly()))
-                    .filter(wanted::test)
                     .toList();
         }
         return FirstBatch.of(shown, request.namespace(), request.batchSize(), cursors, operation);
@@ -80,19 +81,21 @@ final class ListCollectionsCommand implements Command<ListCollectionsRequest> {
             return row.build();
         }
         if (entry.isView()) {
-            return row.put("options", RawDocument.of(entry.options()))
+            return row.put("options", ListedOptions.of(entry.options()))
                     .openDocument("info")
                     .put("readOnly", true)
                     .close()
                     .build();
         }
-        row.put("options", RawDocument.of(entry.options()))
+        row.put("options", ListedOptions.of(entry.options()))
                 .openDocument("info")
                 .put("readOnly", entry.indexes().isEmpty())
                 .put("uuid", entry.uuidValue())
                 .close();
         if (!entry.isTimeSeries() && !entry.isClustered() && !entry.indexes().isEmpty()) {
-            row.put("idIndex", entry.idIndex().definition().toDocument());
+            row.put(
+                    "idIndex",
+                    ListedOptions.of(entry.idIndex().definition().toDocument().toBson()));
         }
         return row.build();
     }

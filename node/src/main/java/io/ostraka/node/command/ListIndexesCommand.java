@@ -7,6 +7,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ListedOptions;
 import io.ostraka.node.member.Member;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
@@ -64,7 +65,8 @@ final class ListIndexesCommand implements Command<ListIndexesRequest> {
 
     private static RawDocument shown(CollectionEntry entry, IndexEntry index) {
         if (!entry.isClustered() || !index.definition().isId()) {
-            return index.definition().toDocument();
+            return RawDocument.of(
+                    ListedOptions.of(index.definition().toDocument().toBson()));
         }
         return new RawBuilder()
                 .elements(RawDocument.of(entry.options().getDocument("clusteredIndex")))

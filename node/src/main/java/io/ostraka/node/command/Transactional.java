@@ -1,12 +1,15 @@
 package io.ostraka.node.command;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.node.member.Member;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.CommandAround;
 import io.ostraka.wire.command.Operation;
 import java.util.List;
 import java.util.Set;
+import org.bson.BsonString;
 
 /**
  * A command that may be a statement of a transaction: it then runs in it, under its session's lock, and an error aborts it.
@@ -69,10 +72,33 @@ public final class Transactional<R> implements CommandAround<R> {
             reading.awaitConcern(operation);
             reading.awaitPrepared(operation, _ -> true); // later statements may read any collection
         }
+        boolean mayCreate =
+                operation.options().transaction() == Operation.InTransaction.STARTS && !collectionExists(operation);
+        try {
+            return statement(request, false, operation);
+        } catch (CommandException failed) {
+            if (mayCreate && failed.code() == ErrorCode.WRITE_CONFLICT && collectionExists(operation)) {
+                // A concurrent create won. The client has seen nothing of this snapshot, so a newer one can replace it.
+                return statement(request, true, operation);
+            }
+            throw failed;
+        }
+    }
+
+    private boolean collectionExists(Operation operation) {
+        return operation.request().get(operation.request().firstName()) instanceof BsonString name
+                && member.views()
+                        .catalog()
+                        .find(operation.database() + "." + name.getValue())
+                        .isPresent();
+    }
+
+    private RawDocument statement(R request, boolean restart, Operation operation) {
         return member.transactions()
                 .statement(
                         member.parts(),
                         operation,
+                        restart,
                         overlay -> reading.begin(operation, overlay),
                         () -> inner.run(request, operation));
     }

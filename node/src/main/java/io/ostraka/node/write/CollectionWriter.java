@@ -12,6 +12,7 @@ import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ListedOptions;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.lock.LockTables;
 import io.ostraka.query.index.IndexDefinition;
@@ -117,7 +118,7 @@ public final class CollectionWriter {
 
     static void checkSame(CollectionEntry existing, Definition wanted) {
         checkUuid(existing, wanted);
-        if (!existing.options().equals(wanted.options())) {
+        if (!ListedOptions.areEquivalent(existing.options(), wanted.options())) {
             throw NAMESPACE_EXISTS.because(
                     "namespace %s already exists, but with different options: %s",
                     existing.namespace(), existing.options().toJson());

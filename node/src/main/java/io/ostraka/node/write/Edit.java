@@ -1,6 +1,8 @@
 package io.ostraka.node.write;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.node.catalog.Buckets;
+import io.ostraka.node.catalog.CollectionEntry;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -65,5 +67,13 @@ public interface Edit {
     /** The update operators behind this edit, which determine the paths in its change event; empty if there are none. */
     default RawDocument operators() {
         return RawDocument.EMPTY;
+    }
+
+    /** Applies the edit and returns the result as the collection stores it. */
+    default Optional<RawDocument> applyIn(CollectionEntry collection, RawDocument before) {
+        Optional<RawDocument> after = apply(before);
+        return collection.isTimeSeries()
+                ? after.map(document -> document.equals(before) ? document : Buckets.normalize(collection, document))
+                : after;
     }
 }

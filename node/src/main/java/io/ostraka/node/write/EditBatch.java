@@ -166,7 +166,7 @@ final class EditBatch {
     }
 
     private Fresh fresh(Term term, CollectionEntry collection, RawDocument made) {
-        RawDocument document = parts.prepare(made);
+        RawDocument document = parts.prepare(collection, made);
         parts.validators().check(collection, document);
         return new Fresh(
                 term.nextRecord(collection),
@@ -208,7 +208,7 @@ final class EditBatch {
         if (!view.document(collection, id).equals(Optional.of(before))) {
             return Optional.empty();
         }
-        Optional<RawDocument> after = edit.apply(before);
+        Optional<RawDocument> after = edit.applyIn(collection, before);
         if (!staysHere(collection, before, after)) {
             return Optional.empty();
         }

@@ -214,7 +214,7 @@ final class EditGroup {
             if (!selection.test(collection).test(pending)) {
                 return Optional.empty();
             }
-            Optional<RawDocument> after = edit.apply(pending);
+            Optional<RawDocument> after = edit.applyIn(collection, pending);
             if (after.isEmpty() || after.get().equals(pending) || !staysHere(pending, after.get())) {
                 return Optional.empty();
             }
@@ -276,7 +276,7 @@ final class EditGroup {
             return true;
         }
         RawDocument before = found.get();
-        Optional<RawDocument> after = edit.apply(before);
+        Optional<RawDocument> after = edit.applyIn(collection, before);
         after.ifPresent(EditGroup::checkSize);
         if (!mayStay(id, before, after)) {
             return false;

@@ -229,7 +229,7 @@ public final class Inserter {
                     && group.size() < WriteLimits.PROPOSAL_DOCUMENTS) {
                 int index = next++;
                 try {
-                    RawDocument document = parts.prepare(documents.get(index));
+                    RawDocument document = parts.prepare(collection, documents.get(index));
                     checkFits(collection, document);
                     parts.validators().check(collection, document);
                     group.add(new Ready(

@@ -83,7 +83,7 @@ final class TransactionWriter {
     }
 
     private RawDocument insert(CollectionEntry collection, RawDocument given) {
-        RawDocument document = parts.prepare(given);
+        RawDocument document = parts.prepare(collection, given);
         parts.validators().check(collection, document);
         List<DocumentKeys> keys = parts.indexer().keys(collection, document);
         Optional<byte[]> shardKey = Placement.shardKey(collection, document);
@@ -308,7 +308,7 @@ final class TransactionWriter {
             transaction.touches(collection.ident(), id);
         }
         checkOwned(collection, keyBefore);
-        Optional<RawDocument> after = edit.apply(before);
+        Optional<RawDocument> after = edit.applyIn(collection, before);
         Editor.Outcome outcome = new Editor.Outcome(
                 1,
                 after.isEmpty() || !after.get().equals(before) ? 1 : 0,

@@ -106,7 +106,8 @@ public final class Transactions {
      * @param opening opens what a new transaction sees, with what it will write laid over it
      * @throws io.ostraka.core.error.CommandException 251 NoSuchTransaction, 256 TransactionCommitted, 225 TransactionTooOld, and what the statement throws
      */
-    public <T> T statement(WriteParts parts, Operation operation, Function<Overlay, View> opening, Supplier<T> body) {
+    public <T> T statement(
+            WriteParts parts, Operation operation, boolean restart, Function<Overlay, View> opening, Supplier<T> body) {
         if (operation.options().writeConcern().isPresent()) {
             throw INVALID_OPTIONS.because(
                     "writeConcern is not allowed within a multi-statement transaction: give it with"
@@ -118,7 +119,7 @@ public final class Transactions {
         try (LockSet _ = term.prepared().session(lsid(operation), number(operation), operation)) {
             checkNotPrepared(term, operation);
             Transaction transaction = operation.options().transaction() == Operation.InTransaction.STARTS
-                    ? begin(parts, sessions, term, operation, opening)
+                    ? begin(parts, sessions, term, operation, restart, opening)
                     : goOn(sessions, operation);
             running.put(operation.id(), new Running(operation, transaction));
             boolean well = false;
@@ -159,7 +160,12 @@ public final class Transactions {
     }
 
     private Transaction begin(
-            WriteParts parts, SessionWriter sessions, Term term, Operation operation, Function<Overlay, View> opening) {
+            WriteParts parts,
+            SessionWriter sessions,
+            Term term,
+            Operation operation,
+            boolean restart,
+            Function<Overlay, View> opening) {
         RawDocument lsid = lsid(operation);
         long number = number(operation);
         Optional<Transaction> last = known(lsid);
@@ -168,7 +174,8 @@ public final class Transactions {
                 last.map(Transaction::number).orElse(-1L),
                 record.map(SessionRecord::number).orElse(-1L));
         checkNotOlder(number, highest);
-        boolean startedAnew = last.isPresent() && last.get().number() == number && mayStartAnew(last.get(), operation);
+        boolean startedAnew =
+                last.isPresent() && last.get().number() == number && mayStartAnew(last.get(), restart, operation);
         if (number == highest && !startedAnew) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
                     "Cannot start a transaction with txnNumber %d on this session because that number has been used; use a"
@@ -198,8 +205,8 @@ public final class Transactions {
     }
 
     /** A router begins anew, under the same number, what has done nothing yet. */
-    private static boolean mayStartAnew(Transaction last, Operation operation) {
-        return operation.client().ofCluster()
+    private static boolean mayStartAnew(Transaction last, boolean restart, Operation operation) {
+        return (restart || operation.client().ofCluster())
                 && (last.state() == Transaction.State.IN_PROGRESS || last.state() == Transaction.State.ABORTED);
     }
 

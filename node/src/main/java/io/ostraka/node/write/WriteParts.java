@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.Views;
@@ -69,8 +70,9 @@ public record WriteParts(
     }
 
     /** A client's document as it is stored. */
-    RawDocument prepare(RawDocument document) {
-        return NewDocument.prepare(document, ids, keepsTimestamps ? () -> 0 : proposer::reading);
+    RawDocument prepare(CollectionEntry collection, RawDocument document) {
+        return NewDocument.prepare(
+                Buckets.normalize(collection, document), ids, keepsTimestamps ? () -> 0 : proposer::reading);
     }
 
     RawDocument dated(RawDocument document) {

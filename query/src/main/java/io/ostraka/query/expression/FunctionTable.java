@@ -14,6 +14,7 @@ final class FunctionTable {
             ArithmeticFunctions.ALL,
             ArrayFunctions.ALL,
             BitFunctions.ALL,
+            BucketFunctions.ALL,
             ComparisonFunctions.ALL,
             Conversions.ALL,
             DateFunctions.ALL,

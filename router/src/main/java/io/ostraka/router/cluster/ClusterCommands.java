@@ -61,7 +61,7 @@ public final class ClusterCommands {
                 new Passed(services, "transitionFromDedicatedConfigServer", About.SOMETHING_ELSE, Kind.WRITE, true),
                 new Passed(services, "transitionToDedicatedConfigServer", About.SOMETHING_ELSE, Kind.WRITE, true),
                 new Passed(services, "unshardCollection", About.COLLECTION, Kind.WRITE, true),
-                new Passed(services, "updateZoneKeyRange", About.SOMETHING_ELSE, Kind.WRITE, true)));
+                new Passed(services, "updateZoneKeyRange", About.ITS_CHUNKS, Kind.WRITE, true)));
         all.addAll(new RouterCommands(services, client, process, concerns, settings).all());
         all.addAll(new OnAllPrimaries(services).all());
         return List.copyOf(all);

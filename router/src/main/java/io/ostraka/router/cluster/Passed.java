@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.router.gather.BucketNamespace;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.wire.command.Command;
@@ -58,9 +59,14 @@ record Passed(ClusterServices services, String name, About about, Needs.Kind kin
 
     @Override
     public RawDocument run(Optional<Namespace> namespace, Operation operation) {
-        RawDocument reply = services.config().run("admin", Forward.of(operation).build(), repeatable, operation);
+        Optional<BucketNamespace> buckets =
+                namespace.flatMap(named -> BucketNamespace.resolve(services, named, operation));
+        RawDocument command = Forward.of(operation).build();
+        RawDocument reply = services.config()
+                .run("admin", buckets.map(found -> found.translate(command)).orElse(command), repeatable, operation);
         // What has changed is asked for anew; a shard would say so anyway, one round trip later.
-        namespace
+        buckets.map(BucketNamespace::series)
+                .or(() -> namespace)
                 .filter(_ -> kind == Needs.Kind.WRITE && about == About.COLLECTION)
                 .ifPresent(services.cache()::forget);
         return Forward.reply(reply);

@@ -5,13 +5,13 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION;
 
 import io.ostraka.core.bson.RawBuilder;
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.query.index.ShardedUniqueness;
 import io.ostraka.query.value.Values;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
@@ -103,31 +103,14 @@ final class IndexCommands {
     }
 
     private static void checkUnique(ShardKey key, Routing routing, RawDocument index) {
-        RawCursor unique = index.find("unique");
-        RawCursor pattern = index.find("key");
-        boolean isUnique = unique != null
-                && (unique.isNumber()
-                        ? unique.value().asNumber().doubleValue() != 0
-                        : unique.value().equals(org.bson.BsonBoolean.TRUE));
-        if (!isUnique || pattern == null || !pattern.isDocument()) {
-            return;
-        }
-        List<String> fields = new ArrayList<>(pattern.document().toBson().keySet());
-        RawCursor rules = index.find("collation");
-        boolean simple = routing.collation(
-                        Optional.ofNullable(rules).filter(RawCursor::isDocument).map(RawCursor::document))
-                .isSimple();
-        boolean isId = fields.equals(List.of("_id"));
-        boolean begins = simple
-                && fields.size() >= key.size()
-                && fields.subList(0, key.size()).equals(key.fields())
-                && !key.hasHashed()
-                && key.defaults().isEmpty();
-        if (!begins && !isId) {
-            throw CANNOT_CREATE_INDEX.because(
-                    "cannot create unique index over %s with shard key pattern %s: a unique index must begin with the "
-                            + "shard key, have the simple collation, and the key no defaults, or values could repeat on different shards",
-                    pattern.document(), key);
+        IndexDefinition definition = IndexDefinition.parse(IndexDefinition.known(index));
+        if (definition.uniqueness() != IndexDefinition.Uniqueness.NONE) {
+            ShardedUniqueness.check(
+                    index.find("collation") == null
+                            ? definition.withCollation(routing.collation(Optional.empty()))
+                            : definition,
+                    key,
+                    CANNOT_CREATE_INDEX);
         }
     }
 
@@ -197,7 +180,7 @@ final class IndexCommands {
         operation.request().toBson().forEach((name, value) -> {
             if (command.isEmpty()) {
                 command.append(operation.command(), value);
-            } else if (!Fields.isGeneric(name)) {
+            } else if (!Fields.isGeneric(name) && !value.isNull()) {
                 command.append(name, value);
             }
         });

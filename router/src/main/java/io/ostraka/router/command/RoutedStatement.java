@@ -34,6 +34,9 @@ public final class RoutedStatement<R> implements CommandAround<R> {
             "killCursors",
             "update");
 
+    /** {@code bulkWrite} and its result cursor belong to the admin database. */
+    private static final Set<String> ON_ADMIN = Set.of("bulkWrite", "getMore", "killCursors");
+
     private final RoutedTransactions transactions;
     private final Command<R> inner;
 
@@ -68,7 +71,7 @@ public final class RoutedStatement<R> implements CommandAround<R> {
         if (!operation.isInTransaction()) {
             return inner.run(request, operation);
         }
-        if (ConfigPassage.concerns(operation.database()) && !name().equals("bulkWrite")) {
+        if (ConfigPassage.concerns(operation.database()) && !ON_ADMIN.contains(name())) {
             throw OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
                     "Cannot perform operations on the collections of '%s' in a transaction", operation.database());
         }

@@ -6,6 +6,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.query.value.Values;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.ShardRequest;
@@ -134,12 +135,12 @@ final class StatsCommands {
     private static BsonValue plus(BsonValue sum, BsonValue more) {
         BsonNumber number = more.asNumber();
         if (sum == null) {
-            return more;
+            return more.isDouble() ? more : Values.integer(number.longValue());
         }
         if (sum.isDouble() || more.isDouble()) {
             return new BsonDouble(sum.asNumber().doubleValue() + number.doubleValue());
         }
-        return new BsonInt64(sum.asNumber().longValue() + number.longValue());
+        return Values.integer(sum.asNumber().longValue() + number.longValue());
     }
 
     private RawDocument ofCollection(Namespace namespace, Operation operation) {
@@ -166,7 +167,7 @@ final class StatsCommands {
                     reply.append(name, first.get(name));
                 }
             }
-            reply.append("avgObjSize", new BsonInt64((long) average(replies.values(), "count")));
+            reply.append("avgObjSize", new BsonDouble(average(replies.values(), "count")));
             reply.append(
                     "nchunks",
                     new BsonInt32(routing.table().map(table -> table.size()).orElse(1)));
@@ -208,7 +209,10 @@ final class StatsCommands {
             sum(reply, stats.remove("counted").asDocument(), counts);
             raw.append(services.shards().get(shard, operation).connectionString(), stats);
             sum(reply, stats, SUMMED_OF_DATABASES);
-            reply.putIfAbsent("scaleFactor", stats.get("scaleFactor", new BsonInt32(1)));
+            reply.putIfAbsent(
+                    "scaleFactor",
+                    Values.integer(
+                            stats.getNumber("scaleFactor", new BsonInt32(1)).longValue()));
         });
         return RawDocument.of(reply.append("avgObjSize", new BsonDouble(average(replies.values(), "objects"))));
     }

@@ -6,6 +6,8 @@ import static io.ostraka.core.error.ErrorCode.NO_SUCH_TRANSACTION;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
@@ -60,7 +62,10 @@ public final class TransactionsOnCluster {
 
         @Override
         public Optional<RawDocument> parse(Fields fields) {
-            return fields.document("recoveryToken");
+            Optional<RawDocument> token = fields.document("recoveryToken");
+            return token.filter(given -> fields.nested("recoveryToken", given)
+                    .string("recoveryShardId")
+                    .isPresent());
         }
 
         @Override
@@ -80,14 +85,37 @@ public final class TransactionsOnCluster {
                         "Transaction with { txnNumber: %d } is not known to this router; begin it anew",
                         operation.options().txnNumber().orElseThrow());
             }
-            RawBuilder command = Forward.without(operation.request(), Set.of("recoveryToken"));
+            if (known.isEmpty() && name.equals("commitTransaction")) {
+                return counted(TransactionCounters.Commit.WITH_TOKEN, () -> recoverOutcome(shard.get(), operation));
+            }
+            return counted(TransactionCounters.Commit.SINGLE_SHARD, () -> send(name, shard.get(), operation));
+        }
+
+        /**
+         * Finds the outcome of a transaction that another router ran. This router cannot know whether all statements
+         * arrived, so it aborts a transaction that is still open.
+         */
+        private RawDocument recoverOutcome(ShardId shard, Operation operation) {
+            try {
+                send("abortTransaction", shard, operation);
+            } catch (CommandException failed) {
+                if (failed.code() != ErrorCode.TRANSACTION_COMMITTED) {
+                    throw failed;
+                }
+                // Repeating the commit changes nothing and waits for the write concern.
+                return send(name, shard, operation);
+            }
+            throw NO_SUCH_TRANSACTION.because("Recovering the transaction's outcome found the transaction aborted");
+        }
+
+        private RawDocument send(String commandName, ShardId shard, Operation operation) {
+            RawBuilder command = new RawBuilder()
+                    .put(commandName, 1)
+                    .elements(Forward.without(operation.request(), Set.of(name)).build());
             RoutedTransactions.addFields(command, operation);
             operation.proposes();
-            return counted(
-                    known.isPresent() ? TransactionCounters.Commit.SINGLE_SHARD : TransactionCounters.Commit.WITH_TOKEN,
-                    () -> Forward.reply(services.shards()
-                            .get(shard.get(), operation)
-                            .run("admin", command.build(), Map.of(), true, operation)));
+            return Forward.reply(
+                    services.shards().get(shard, operation).run("admin", command.build(), Map.of(), true, operation));
         }
 
         private RawDocument counted(TransactionCounters.Commit kind, Supplier<RawDocument> ending) {

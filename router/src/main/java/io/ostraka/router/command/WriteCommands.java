@@ -1,9 +1,14 @@
 package io.ostraka.router.command;
 
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.timeseries.BucketInsert;
+import io.ostraka.query.timeseries.TimeSeries;
+import io.ostraka.router.gather.BucketNamespace;
 import io.ostraka.router.gather.ClusterServices;
+import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.StreamCursor;
 import io.ostraka.router.write.BatchWriter;
 import io.ostraka.router.write.DeleteStatements;
@@ -22,6 +27,9 @@ import io.ostraka.wire.request.FindRequest;
 import io.ostraka.wire.request.InsertRequest;
 import io.ostraka.wire.request.UpdateRequest;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * {@code insert}, {@code update}, {@code delete} and {@code bulkWrite} on a cluster. Statements keep the client's numbers, so that the shards
@@ -71,6 +79,13 @@ final class WriteCommands {
         public RawDocument run(InsertRequest request, Operation operation) {
             if (ConfigPassage.concerns(request.database())) {
                 return config.insert(request, operation);
+            }
+            if (request.collection().startsWith(TimeSeries.BUCKETS_PREFIX)) {
+                Optional<BucketNamespace> buckets = BucketNamespace.resolve(
+                        services, new Namespace(request.database(), request.collection()), operation);
+                if (buckets.isPresent()) {
+                    return insertBuckets(request, buckets.get(), operation);
+                }
             }
             return write(
                     request.database(),
@@ -181,5 +196,30 @@ final class WriteCommands {
                 case DELETE -> delete.run(DeleteRequest.parse(fields), part);
             };
         }
+    }
+
+    /** Unpacks buckets on the router, because their measurements can belong to several shards. */
+    private RawDocument insertBuckets(InsertRequest request, BucketNamespace buckets, Operation operation) {
+        RawDocument command = new RawBuilder()
+                .put("insert", buckets.series().collection())
+                .elements(Forward.without(operation.request(), Set.of("insert", "documents"))
+                        .build())
+                .build();
+        // Statement numbers refer to buckets, so the measurements are not sent as a retryable write.
+        Operation part = operation.part(
+                "insert",
+                command,
+                operation.isInTransaction()
+                        ? operation.options()
+                        : operation.options().ofWrite(request.database()));
+        return BucketInsert.run(
+                buckets.layout(),
+                request.documents(),
+                request.ordered(),
+                measurements -> new Insert()
+                        .run(
+                                InsertRequest.parse(new Fields(
+                                        "insert", request.database(), command, Map.of("documents", measurements))),
+                                part));
     }
 }

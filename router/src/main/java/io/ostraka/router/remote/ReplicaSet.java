@@ -252,9 +252,9 @@ public final class ReplicaSet {
     }
 
     /** Asks whoever answers who the members are by now, and who leads: they may have changed since they were named. */
-    private void discover(Operation operation) {
+    public void discover(Operation operation) {
         RawDocument hello = new RawBuilder().put("hello", 1).build();
-        for (String member : hosts) {
+        for (String member : order()) {
             try {
                 BsonDocument reply = client.run(
                                 member,

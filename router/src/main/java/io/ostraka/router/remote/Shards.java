@@ -101,4 +101,11 @@ public final class Shards {
     public void flush() {
         known = Map.of();
     }
+
+    /** Reloads the connection strings of the shards, unless none is cached. */
+    public void refreshIfLoaded(Operation operation) {
+        if (!known.isEmpty()) {
+            refresh(operation);
+        }
+    }
 }

@@ -9,6 +9,7 @@ import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.collation.Collation;
+import io.ostraka.query.timeseries.TimeSeries;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -26,10 +27,11 @@ public record Routing(
         Optional<DatabasePlacement> database,
         Optional<RoutingTable> table,
         Optional<RawDocument> defaultCollation,
-        Set<UUID> formerly) {
+        Set<UUID> formerly,
+        Optional<TimeSeries> timeSeries) {
     /** Of a collection whose strings compare by their bytes. */
     public Routing(Namespace namespace, Optional<DatabasePlacement> database, Optional<RoutingTable> table) {
-        this(namespace, database, table, Optional.empty(), Set.of());
+        this(namespace, database, table, Optional.empty(), Set.of(), Optional.empty());
     }
 
     /** How strings compare for a command that may say it: as it says, or as its collection does by itself. */

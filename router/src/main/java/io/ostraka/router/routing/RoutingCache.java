@@ -8,6 +8,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
+import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.router.remote.ConfigServers;
 import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.common.RefreshCounters;
@@ -143,6 +144,8 @@ public final class RoutingCache {
         Set<UUID> formerly = reply.getArray("formerly", new BsonArray()).stream()
                 .map(uuid -> uuid.asBinary().asUuid())
                 .collect(Collectors.toSet());
+        Optional<TimeSeries> timeSeries =
+                Optional.ofNullable(reply.get("timeseriesFields")).map(fields -> TimeSeries.of(fields.asDocument()));
         List<Chunk> chunks = ChunkCodec.decode(reply.getBinary("chunks").getData());
         if (reply.getBoolean("full").getValue()) {
             return new Routing(
@@ -150,9 +153,11 @@ public final class RoutingCache {
                     database,
                     Optional.of(RoutingTable.of(head(namespace, reply), chunks)),
                     collation,
-                    formerly);
+                    formerly,
+                    timeSeries);
         }
-        return new Routing(namespace, database, Optional.of(old.orElseThrow().with(chunks)), collation, formerly);
+        return new Routing(
+                namespace, database, Optional.of(old.orElseThrow().with(chunks)), collation, formerly, timeSeries);
     }
 
     private static RoutingTable.Head head(Namespace namespace, BsonDocument reply) {

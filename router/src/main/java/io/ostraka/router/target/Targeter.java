@@ -8,6 +8,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterBounds;
+import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.query.filter.Interval;
 import io.ostraka.query.filter.Intervals;
 import io.ostraka.query.index.IndexBounds;
@@ -81,6 +82,11 @@ public final class Targeter {
 
     private static String lack(ShardKey key, Filter filter) {
         String first = key.fields().getFirst();
+        Optional<Filter> branch = unboundedBranch(key, filter);
+        if (branch.isPresent()) {
+            return "the $or branch " + FilterPrinter.print(branch.get()).toJson() + " does not restrict '" + first
+                    + "', the first field of shard key " + key + "; every branch must restrict it";
+        }
         boolean ranged = key.isHashed(0)
                 && !FilterBounds.of(filter, FieldPath.of(first), true)
                         .intervals()
@@ -117,5 +123,21 @@ public final class Targeter {
             key.put(field, value);
         }
         return table.key().keyOfFind(RawDocument.of(key)).map(table::ownerOf);
+    }
+
+    /** Finds a branch that forces a broadcast in an {@code $or} whose other branches could be targeted. */
+    private static Optional<Filter> unboundedBranch(ShardKey key, Filter filter) {
+        if (filter instanceof Filter.And(var all)) {
+            return all.stream()
+                    .flatMap(each -> unboundedBranch(key, each).stream())
+                    .findFirst();
+        }
+        if (filter instanceof Filter.Or(var branches)
+                && branches.stream().anyMatch(each -> bounds(key, each).bounded() > 0)) {
+            return branches.stream()
+                    .filter(each -> bounds(key, each).bounded() == 0)
+                    .findFirst();
+        }
+        return Optional.empty();
     }
 }

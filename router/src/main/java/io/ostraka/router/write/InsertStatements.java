@@ -43,6 +43,9 @@ public final class InsertStatements implements Statements {
         }
         RoutingTable table = routing.table().get();
         RawDocument document = named(index);
+        if (routing.timeSeries().isPresent()) {
+            document = routing.timeSeries().get().normalize(document);
+        }
         return new Route.One(table.ownerOf(table.key().keyOf(document)), document);
     }
 

@@ -179,7 +179,7 @@ final class Foundation implements AutoCloseable {
 
     /** Begins to answer. */
     void serve(CommandTable own, ClusterTimeSource time, DefaultConcerns concerns, QueryRules rules) {
-        FailPoints failPoints = new FailPoints();
+        FailPoints failPoints = new FailPoints(cursors);
         boolean tests = settings.parameters().testCommands();
         CommandTable table = tests ? own.and(List.of(failPoints.command())) : own;
         dispatcher = new Dispatcher(

@@ -1,6 +1,7 @@
 package io.ostraka.sharding.balancer;
 
 import io.ostraka.core.placement.Chunk;
+import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -196,5 +197,20 @@ public final class BalancerPolicy {
             }
         }
         return Optional.empty();
+    }
+
+    /** Chooses the shard for the top chunk of a rising key: the least loaded one that the chunk's zone allows. */
+    public static Optional<ShardId> topChunkRecipient(
+            ClusterState state, ClusterState.Collection collection, KeyRange top) {
+        Optional<String> zone = collection.zoneOf(top);
+        boolean crossesZoneBoundary = zone.isEmpty()
+                && collection.zones().stream().anyMatch(each -> each.range().overlaps(top));
+        if (crossesZoneBoundary || !collection.mayMove()) {
+            return Optional.empty();
+        }
+        return state.shards().stream()
+                .filter(shard -> shard.accepts(zone))
+                .map(ClusterState.Shard::id)
+                .min(Comparator.comparingLong(id -> collection.bytes().getOrDefault(id, 0L)));
     }
 }

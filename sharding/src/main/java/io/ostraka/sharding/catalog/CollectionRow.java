@@ -175,4 +175,10 @@ public record CollectionRow(
         row.put("timestamp", newGeneration.timestamp());
         return new CollectionRow(to, uuid, key, newGeneration, row);
     }
+
+    /** Records the field names of a time series, which routers need to normalize metadata before they route by it. */
+    public CollectionRow withTimeSeries(BsonDocument options) {
+        return new CollectionRow(
+                namespace, uuid, key, generation, document.clone().append("timeseriesFields", options));
+    }
 }

@@ -9,6 +9,7 @@ import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.balancer.BalancerPolicy;
 import io.ostraka.sharding.balancer.ClusterState;
 import io.ostraka.sharding.catalog.ChunkRow;
@@ -22,7 +23,6 @@ import io.ostraka.sharding.ddl.MovePrimary;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -140,10 +140,11 @@ final class ChunkMoves {
         Optional<ClusterState.Collection> collection = state.collections().stream()
                 .filter(each -> each.table().namespace().equals(namespace))
                 .findFirst();
-        Optional<ShardId> least = collection.flatMap(all -> state.shards().stream()
-                .filter(shard -> !shard.draining())
-                .map(ClusterState.Shard::id)
-                .min(Comparator.comparingLong(id -> all.bytes().getOrDefault(id, 0L))));
+        Optional<ShardId> least = collection.flatMap(found -> {
+            ShardKey key = found.table().key();
+            return BalancerPolicy.topChunkRecipient(
+                    state, found, new KeyRange(key.encodeBound(min), key.encodeBound(max)));
+        });
         if (least.isEmpty()) {
             return false;
         }

@@ -133,6 +133,8 @@ final class RoutingCommands {
                 .orElseGet(() -> services.settings().chunkBytes());
         boolean autosplit = services.settings().autosplit() && head.splittable();
         row.ifPresent(found -> reply.append("formerly", found.formerly()));
+        row.map(found -> found.document().get("timeseriesFields"))
+                .ifPresent(fields -> reply.append("timeseriesFields", fields));
         row.filter(found -> found.document().isDocument("defaultCollation"))
                 .ifPresent(found ->
                         reply.append("defaultCollation", found.document().get("defaultCollation")));

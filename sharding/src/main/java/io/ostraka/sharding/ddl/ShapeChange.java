@@ -6,13 +6,17 @@ import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
+import io.ostraka.query.index.ShardedUniqueness;
+import io.ostraka.query.value.Values;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
@@ -120,6 +124,10 @@ sealed interface ShapeChange {
                 if (indexes.stream().anyMatch(index -> isId(index) && going.contains(name(index)))) {
                     throw INVALID_OPTIONS.because("cannot drop _id index");
                 }
+                if (which.isDocument() && going.size() > 1) {
+                    throw ErrorCode.AMBIGUOUS_INDEX_KEY_PATTERN.because(
+                            "%d indexes found for key: %s, identify by name instead: %s", going.size(), which, going);
+                }
                 checkKeyKept(indexes, going);
                 gone.addAll(going);
             }
@@ -171,7 +179,7 @@ sealed interface ShapeChange {
         private List<String> going(BsonDocument shape) {
             BsonValue which = request.command().get("index");
             List<String> named = named(which);
-            if (!named.isEmpty()) {
+            if (which.isArray() || !named.isEmpty()) {
                 return named;
             }
             return indexes(shape).stream()
@@ -190,6 +198,22 @@ sealed interface ShapeChange {
 
     /** {@code collMod}. */
     record Modify(ChangeCollection.Request request) implements ShapeChange {
+        @Override
+        public void check(BsonDocument shapes) {
+            BsonDocument change = request.command().getDocument("index", new BsonDocument());
+            boolean unique = Stream.of("unique", "prepareUnique")
+                    .anyMatch(option -> Values.isTrue(change.get(option, BsonBoolean.FALSE)));
+            if (unique && request.splittable()) {
+                shapes.values().stream()
+                        .flatMap(shape -> indexes(shape.asDocument()).stream())
+                        .filter(index -> change.get("keyPattern") instanceof BsonDocument pattern
+                                ? Drop.fields(pattern).equals(Drop.fields(index.getDocument("key")))
+                                : index.get("name").equals(change.get("name")))
+                        .forEach(index -> ShardedUniqueness.check(
+                                IndexDefinition.parse(RawDocument.of(index)), request.key(), INVALID_OPTIONS));
+            }
+        }
+
         private BsonDocument command() {
             return request.command()
                     .clone()

@@ -306,6 +306,9 @@ public final class ShardCollection implements Coordinator {
         if (options.isDocument("collation")) {
             row = row.collated(options.getDocument("collation"));
         }
+        if (options.isDocument("timeseries")) {
+            row = row.withTimeSeries(options.getDocument("timeseries"));
+        }
         return request.unsplittable ? row.unsplittable() : row;
     }
 

@@ -6,6 +6,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.command.IndexSpecs;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.write.IndexWriter;
 import io.ostraka.query.index.IndexDefinition;
@@ -138,21 +139,14 @@ public final class ShapeCommands {
                 .start(() -> {
                     try {
                         CollectionEntry entry = entry(request.of);
-                        List<IndexDefinition> definitions = request.indexes.stream()
-                                .map(spec -> definition(entry, spec))
-                                .toList();
+                        List<IndexDefinition> definitions =
+                                IndexSpecs.resolve(member, entry.namespace(), request.indexes);
                         end.complete(member.indexes().create(request.of.namespace, definitions, operation));
                     } catch (RuntimeException failed) {
                         end.completeExceptionally(failed);
                     }
                 });
         return end;
-    }
-
-    /** One that says nothing of a collation has the collection's. */
-    private static IndexDefinition definition(CollectionEntry entry, RawDocument spec) {
-        IndexDefinition definition = IndexDefinition.parse(spec);
-        return spec.find("collation") != null ? definition : definition.withCollation(entry.collation());
     }
 
     private BsonDocument dropIndexes(DropRequest request, Operation operation) {

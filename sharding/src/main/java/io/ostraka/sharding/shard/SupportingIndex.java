@@ -10,6 +10,7 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.query.index.ShardedUniqueness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -106,6 +107,7 @@ public record SupportingIndex(
                     namespace, key);
         }
         if (!isEmpty) {
+            collection.ifPresent(this::explainUnusableIndex);
             throw INVALID_OPTIONS.because(
                     "Please create an index that starts with the proposed shard key before sharding the collection: db.getSiblingDB(\"%s\").getCollection(\"%s\").createIndex(%s%s)",
                     namespace.database(),
@@ -126,10 +128,8 @@ public record SupportingIndex(
     /** A unique index can only be kept unique by one shard alone if all its equal values live on one shard. */
     private void checkUniqueIndexes(CollectionEntry entry) {
         for (IndexEntry index : entry.indexes()) {
-            boolean prefixed = key.isSupportedBy(index.definition().keyPattern().toBson())
-                    && index.definition().collation().isSimple()
-                    && key.defaults().isEmpty();
-            if (index.definition().unique() && !index.definition().isId() && !prefixed) {
+            boolean prefixed = ShardedUniqueness.isEnforceable(index.definition(), key);
+            if (index.guardsKeys() && !index.definition().isId() && !prefixed) {
                 throw INVALID_OPTIONS.because(
                         "can't shard collection '%s' with unique index %s: a unique index must start with the shard key %s%s; drop it, or choose a key that it starts with",
                         namespace,
@@ -149,5 +149,32 @@ public record SupportingIndex(
         BsonDocument spec = new BsonDocument("key", key.pattern()).append("name", new BsonString(name.toString()));
         spec.putAll(options);
         return IndexDefinition.parse(RawDocument.of(spec));
+    }
+
+    /** Fails with the reason why an existing index on the shard key fields cannot serve as the shard key index. */
+    private void explainUnusableIndex(CollectionEntry collection) {
+        for (IndexEntry index : collection.indexes()) {
+            if (key.isSupportedBy(index.definition().keyPattern().toBson()) && !KeyIndex.supports(index, key)) {
+                throw INVALID_OPTIONS.because(
+                        "Cannot shard '%s' by %s: index '%s' starts with the shard key but %s",
+                        namespace, key, index.name(), obstacle(index));
+            }
+        }
+    }
+
+    private static String obstacle(IndexEntry index) {
+        if (!index.isReady()) {
+            return "is still being built. Wait for the build to finish";
+        }
+        if (index.multikey() != 0) {
+            return "is multikey: it has indexed an array. Shard key fields cannot hold arrays; remove them, then drop the index and create one on the shard key";
+        }
+        if (index.definition().hidden()) {
+            return "is hidden. Unhide it with collMod";
+        }
+        if (!index.definition().collation().isSimple()) {
+            return "has a collation. Create another with collation {locale: 'simple'}";
+        }
+        return "is sparse, partial or of a special type. Create an ordinary index on the shard key under another name";
     }
 }

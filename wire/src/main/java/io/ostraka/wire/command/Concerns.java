@@ -29,6 +29,9 @@ final class Concerns {
 
     private static final Set<String> IN_TRANSACTIONS = Set.of("local", "majority", "snapshot");
 
+    private static final Set<String> AT_SNAPSHOT =
+            Set.of("aggregate", "distinct", "explain", "find", "getMore", "killCursors", "dbHash");
+
     private Concerns() {}
 
     /** @throws io.ostraka.core.error.CommandException 9 or 40415 */
@@ -94,7 +97,9 @@ final class Concerns {
         boolean has = inside
                 ? IN_TRANSACTIONS.contains(level.get())
                 : command.needs().kind() != Needs.Kind.WRITE
-                        && !(level.get().equals("snapshot") && command.name().equals("count"));
+                        && !(level.get().equals("snapshot")
+                                && command.needs().kind() == Needs.Kind.READ
+                                && !AT_SNAPSHOT.contains(command.name()));
         if (!has) {
             throw INVALID_OPTIONS.because(
                     "Command %s does not support { readConcern: { level: \"%s\" } }%s",

@@ -3,6 +3,7 @@ package io.ostraka.wire.common;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
 import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
@@ -37,13 +38,10 @@ final class ParameterCommands {
 
     private BsonDocument get(Fields fields) {
         BsonValue own = fields.own();
-        boolean details = own.isDocument()
-                && own.asDocument().getBoolean("showDetails", BsonBoolean.FALSE).getValue();
-        boolean all = own.equals(new BsonString("*"))
-                || own.isDocument()
-                        && own.asDocument()
-                                .getBoolean("allParameters", BsonBoolean.FALSE)
-                                .getValue();
+        Fields options =
+                fields.nested("getParameter", own.isDocument() ? fields.requiredOwnDocument() : RawDocument.EMPTY);
+        boolean details = options.bool("showDetails", false);
+        boolean all = own.equals(new BsonString("*")) || options.bool("allParameters", false);
         BsonDocument reply = new BsonDocument();
         if (all) {
             parameters

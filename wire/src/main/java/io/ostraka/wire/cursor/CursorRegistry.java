@@ -263,4 +263,9 @@ public final class CursorRegistry implements AutoCloseable {
             return first;
         }
     }
+
+    /** Returns the command that opened a cursor, if the cursor is still open. */
+    public Optional<RawDocument> originatingCommand(long id) {
+        return Optional.ofNullable(open.get(id)).map(entry -> entry.opened);
+    }
 }

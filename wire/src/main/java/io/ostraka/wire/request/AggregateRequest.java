@@ -48,6 +48,9 @@ public record AggregateRequest(
     public static AggregateRequest parse(Fields fields) {
         Optional<String> collection = fields.own().isString() ? Optional.of(fields.collection()) : databaseWide(fields);
         boolean explain = fields.bool("explain", false);
+        if (explain) {
+            ExplainRequest.checkAggregate(fields.body());
+        }
         Optional<RawDocument> cursor = cursorOptions(fields);
         if (cursor.isEmpty() && !explain) {
             throw FAILED_TO_PARSE.because(

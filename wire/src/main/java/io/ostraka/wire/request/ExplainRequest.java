@@ -3,6 +3,7 @@ package io.ostraka.wire.request;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.wire.command.Fields;
 import java.util.List;
 import java.util.Map;
@@ -42,9 +43,13 @@ public record ExplainRequest(String database, RawDocument command, Verbosity ver
     }
 
     public static ExplainRequest parse(Fields fields) {
+        RawDocument explained = fields.requiredOwnDocument();
+        if ("aggregate".equals(explained.firstName())) {
+            checkAggregate(explained);
+        }
         return new ExplainRequest(
                 fields.database(),
-                fields.requiredOwnDocument(),
+                explained,
                 Verbosity.of(fields.string("verbosity").orElse("allPlansExecution")));
     }
 
@@ -52,5 +57,11 @@ public record ExplainRequest(String database, RawDocument command, Verbosity ver
     public Fields fields() {
         String name = command.firstName() == null ? "" : command.firstName();
         return new Fields(name, database, command, Map.<String, List<RawDocument>>of());
+    }
+
+    static void checkAggregate(RawDocument command) {
+        if (command.find("writeConcern") != null) {
+            throw ErrorCode.FAILED_TO_PARSE.because("Aggregation explain does not support the 'writeConcern' option");
+        }
     }
 }

@@ -1,0 +1,39 @@
+package io.ostraka.node.catalog;
+
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+
+/** Collection options and index specifications in the form that clients see and compare. */
+@NullMarked
+public final class ListedOptions {
+    /** The only collation version that MongoDB accepts in a dump. The catalog keeps the actual ICU version. */
+    private static final BsonString COLLATION_VERSION = new BsonString("57.1");
+
+    private ListedOptions() {}
+
+    /** Returns a copy of stored options or of an index specification that MongoDB can restore. */
+    public static BsonDocument of(BsonDocument stored) {
+        BsonDocument listed = new BsonDocument();
+        listed.putAll(stored);
+        if (stored.get("collation") instanceof BsonDocument collation) {
+            BsonDocument portable = new BsonDocument();
+            portable.putAll(collation);
+            listed.put("collation", portable.append("version", COLLATION_VERSION));
+        }
+        return listed;
+    }
+
+    /** Returns a copy in which the validation level and action are explicit. */
+    public static BsonDocument withValidationDefaults(BsonDocument options) {
+        BsonDocument explicit = options.clone();
+        explicit.putIfAbsent("validationLevel", new BsonString("strict"));
+        explicit.putIfAbsent("validationAction", new BsonString("error"));
+        return explicit;
+    }
+
+    /** Returns whether two sets of collection options have the same effect. */
+    public static boolean areEquivalent(BsonDocument one, BsonDocument other) {
+        return withValidationDefaults(of(one)).equals(withValidationDefaults(of(other)));
+    }
+}
