@@ -39,7 +39,6 @@
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <ratis.version>3.3.0</ratis.version>
     <big-math.version>2.3.2</big-math.version>
-    <joni.version>2.2.10</joni.version>
     <icu.version>79.1</icu.version>
     <lucene.version>10.6.0</lucene.version>
     <s2.version>2.0.0</s2.version>

@@ -9,7 +9,6 @@
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-core</artifactId></dependency>
     <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>${icu.version}</version></dependency>
     <dependency><groupId>ch.obermuhlner</groupId><artifactId>big-math</artifactId><version>${big-math.version}</version></dependency>
-    <dependency><groupId>org.jruby.joni</groupId><artifactId>joni</artifactId><version>${joni.version}</version></dependency>
     <dependency>
       <groupId>com.google.geometry</groupId><artifactId>s2-geometry</artifactId><version>${s2.version}</version>
       <exclusions><exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion></exclusions>

@@ -25,6 +25,8 @@ record Case(
         WRITES,
         /** The order of cursor results and distinct values is unspecified. */
         UNORDERED,
+        /** The order of fields in stored documents is unspecified. */
+        ANY_FIELD_ORDER,
         /** The reference is the sharded cluster instead of the replica set. */
         SHARDED,
         /** The case gets its own collection, which is dropped afterwards. Slow; meant for DDL. */

@@ -6,9 +6,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
+import org.bson.BsonValue;
 
 /** Runs cases on one server, reusing collections and their contents where possible. */
 final class CaseRunner implements AutoCloseable {
@@ -54,6 +56,9 @@ final class CaseRunner implements AutoCloseable {
                 contents.remove(server.expand(name));
             }
         }
+        if (input.has(Case.Trait.ANY_FIELD_ORDER)) {
+            sortFields(stored);
+        }
         return Outcome.of(replies, stored, input.has(Case.Trait.UNORDERED));
     }
 
@@ -92,6 +97,17 @@ final class CaseRunner implements AutoCloseable {
     public void close() throws IOException {
         try (server) {
             server.run("{dropDatabase: 1}");
+        }
+    }
+
+    private static void sortFields(BsonValue value) {
+        if (value instanceof BsonDocument document) {
+            Map<String, BsonValue> sorted = new TreeMap<>(document);
+            document.clear();
+            document.putAll(sorted);
+            document.values().forEach(CaseRunner::sortFields);
+        } else if (value instanceof BsonArray array) {
+            array.forEach(CaseRunner::sortFields);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.ostraka.acceptance.reference;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,5 +44,10 @@ final class PositionalFamily implements Family {
     private static String condition(Draw random) {
         return random.word(
                 "1 2 {$gt:1} {$lt:3} {$gte:1} {$in:[2,3]} {$ne:2} {$exists:true} {$size:2} {$all:[2]} {$elemMatch:{$gt:1}} [1]");
+    }
+
+    @Override
+    public Optional<String> intentional(Difference difference) {
+        return Updates.intentional(difference);
     }
 }

@@ -1,5 +1,6 @@
 package io.ostraka.acceptance.reference;
 
+import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonDocument;
 
@@ -32,5 +33,10 @@ final class SelectedWriteFamily implements Family {
     @Override
     public boolean shrinks(String field) {
         return !Set.of("_id", "sort", "multi").contains(field);
+    }
+
+    @Override
+    public Optional<String> intentional(Difference difference) {
+        return Updates.intentional(difference);
     }
 }

@@ -1,6 +1,9 @@
 package io.ostraka.acceptance.reference;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
+import org.bson.BsonArray;
 
 /** Generates updates for the documents of {@link Documents}. */
 final class Updates {
@@ -63,5 +66,21 @@ final class Updates {
                         + "}";
             default -> value.get();
         };
+    }
+
+    /** Recognizes the documented differences of updates. */
+    static Optional<String> intentional(Difference difference) {
+        String command = difference.commandText();
+        if (difference.mongodb().messages().toString().contains("unknown top level operator: $not")
+                && command.contains("$pull")) {
+            return Optional.of("$pull with $not");
+        }
+        boolean onlyCount = difference.kind() == Difference.Kind.VALUE
+                && difference.mongodb().replies().equals(List.of(Draw.document("{n: 1, nModified: 1, ok: 1.0}")))
+                && difference.ostraka().replies().equals(List.of(Draw.document("{n: 1, nModified: 0, ok: 1.0}")))
+                && Outcome.identical(
+                        new BsonArray(difference.input().data().get("@coll")),
+                        difference.mongodb().stored().get("@coll"));
+        return onlyCount && command.matches(".*u:(\\[|\\{\\$).*") ? Optional.of("nModified") : Optional.empty();
     }
 }

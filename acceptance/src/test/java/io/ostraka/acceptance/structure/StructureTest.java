@@ -26,13 +26,11 @@ class StructureTest {
         Stream<DynamicTest> reach = Stream.of(
                         only("org.rocksdb..", "io.ostraka.storage.."),
                         only("org.apache.ratis..", "io.ostraka.replication.raft.."),
-                        only("com.ibm.icu..", "io.ostraka.query.collation.."),
-                        only("org.joni..", "io.ostraka.query.."),
+                        only("com.ibm.icu..", "io.ostraka.query.collation..", "io.ostraka.query.regex.."),
                         only("ch.obermuhlner.math.big..", "io.ostraka.query.expression.."),
                         only("org.apache.lucene..", "io.ostraka.query.text.."),
                         only("org.tartarus.snowball..", "io.ostraka.query.text.."),
                         only("com.google.common..", "io.ostraka.query.geo.."),
-                        only("org.jcodings..", "io.ostraka.query.."),
                         only(
                                 "java.net..",
                                 "io.ostraka.wire..",

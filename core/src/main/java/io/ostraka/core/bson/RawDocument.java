@@ -1,13 +1,10 @@
 package io.ostraka.core.bson;
 
-import java.nio.ByteBuffer;
 import java.util.Arrays;
-import org.bson.BsonBinaryReader;
 import org.bson.BsonBinaryWriter;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.bson.codecs.BsonDocumentCodec;
-import org.bson.codecs.DecoderContext;
 import org.bson.codecs.EncoderContext;
 import org.bson.io.BasicOutputBuffer;
 
@@ -108,12 +105,24 @@ public final class RawDocument {
         return cursor.next() ? cursor.name() : null;
     }
 
-    /** Decodes the whole document. Of duplicate fields the last wins. */
+    /** Decodes the whole document. Iteration sees every occurrence of a repeated name, lookup the first. */
     public BsonDocument toBson() {
-        try (BsonBinaryReader reader =
-                new BsonBinaryReader(ByteBuffer.wrap(bytes, offset, size()).slice())) {
-            return CODEC.decode(reader, DecoderContext.builder().build());
+        BsonDocument document = new BsonDocument();
+        for (RawCursor field = cursor(); field.next(); ) {
+            String name = field.name();
+            BsonValue value = field.value();
+            BsonValue earlier = document.put(name, value);
+            if (earlier != null) {
+                RepeatedFields all = new RepeatedFields();
+                all.putAll(document.append(name, earlier));
+                all.add(name, value);
+                while (field.next()) {
+                    all.add(field.name(), field.value());
+                }
+                return all;
+            }
         }
+        return document;
     }
 
     /** The same bytes, not the same meaning: 1 and 1.0 differ. */

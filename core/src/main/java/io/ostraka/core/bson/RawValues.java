@@ -14,6 +14,7 @@ import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
+import org.bson.RawBsonDocument;
 import org.bson.types.ObjectId;
 
 /** Decodes single values: the common types by hand, the rest by the library. */
@@ -56,6 +57,6 @@ final class RawValues {
         document[4] = type;
         document[5] = 'v';
         System.arraycopy(bytes, at, document, 7, size);
-        return RawDocument.of(document).toBson().get("v");
+        return new RawBsonDocument(document).get("v");
     }
 }

@@ -49,6 +49,7 @@ public enum ErrorCode {
     DOLLAR_PREFIXED_FIELD_NAME(52, "DollarPrefixedFieldName", Kind.USER),
     INVALID_ID_FIELD(53, "InvalidIdField", Kind.USER),
     NOT_SINGLE_VALUE_FIELD(54, "NotSingleValueField", Kind.USER),
+    NOT_EXACT_VALUE_FIELD(111, "NotExactValueField", Kind.USER),
     EMPTY_FIELD_NAME(56, "EmptyFieldName", Kind.USER),
     DOTTED_FIELD_NAME(57, "DottedFieldName", Kind.USER),
     COMMAND_NOT_FOUND(59, "CommandNotFound", Kind.USER),

@@ -2,6 +2,7 @@ package io.ostraka.node.command;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.write.Editor;
@@ -19,6 +20,7 @@ import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.request.FindAndModifyRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.bson.BsonNull;
 
 /**
@@ -68,6 +70,7 @@ final class FindAndModifyCommand implements Command<FindAndModifyRequest> {
         Variables variables = Variables.of(request.let(), member.context(new DocumentCursor.Puller(operation)));
         Namespace namespace = new Namespace(request.database(), request.collection());
         FindQuery query = query(request, variables, Reading.collation(member, namespace, request.collation()));
+        UnaryOperator<RawDocument> projection = projection(request, query, variables, operation);
         member.settings().guard().arrive(operation, namespace);
         return member.sessions().held(operation, session -> {
             int number = operation.options().statement(0);
@@ -76,7 +79,7 @@ final class FindAndModifyCommand implements Command<FindAndModifyRequest> {
                 Recorded.checkKind(first.get(), "lastErrorObject");
                 return finish(new RawBuilder().elements(first.get()).put("retriedStmtId", number));
             }
-            Recorded recorded = Recorded.one(session, number, outcome -> answer(request, query, outcome, operation));
+            Recorded recorded = Recorded.one(session, number, outcome -> answer(request, outcome, projection));
             Editor.Outcome outcome = request.remove()
                     ? changing.delete(namespace, query, false, Optional.empty(), recorded, operation)
                     : changing.update(
@@ -92,7 +95,7 @@ final class FindAndModifyCommand implements Command<FindAndModifyRequest> {
                             Optional.empty(),
                             recorded,
                             operation);
-            return finish(new RawBuilder().elements(answer(request, query, outcome, operation)));
+            return finish(new RawBuilder().elements(answer(request, outcome, projection)));
         });
     }
 
@@ -101,37 +104,36 @@ final class FindAndModifyCommand implements Command<FindAndModifyRequest> {
     }
 
     /** What is answered, and is answered again with the same documents when the write is retried. */
-    private RawDocument answer(
-            FindAndModifyRequest request, FindQuery query, Editor.Outcome outcome, Operation operation) {
+    private static RawDocument answer(
+            FindAndModifyRequest request, Editor.Outcome outcome, UnaryOperator<RawDocument> projection) {
         RawBuilder reply = new RawBuilder().openDocument("lastErrorObject");
         if (request.remove()) {
             reply.put("n", (int) outcome.modified()).close();
-            return value(reply, request, query, outcome.before(), operation).build();
+            return value(reply, outcome.before().map(projection)).build();
         }
         boolean existed = outcome.matched() > 0;
         reply.put("n", existed || outcome.upserted().isPresent() ? 1 : 0).put("updatedExisting", existed);
         outcome.upserted().ifPresent(document -> reply.value("upserted", document.find("_id")));
         Optional<RawDocument> shown = request.answerNew() ? outcome.after() : outcome.before();
-        return value(reply.close(), request, query, shown, operation).build();
+        return value(reply.close(), shown.map(projection)).build();
     }
 
-    private RawBuilder value(
-            RawBuilder reply,
-            FindAndModifyRequest request,
-            FindQuery query,
-            Optional<RawDocument> document,
-            Operation operation) {
-        if (document.isEmpty()) {
-            return reply.put("value", BsonNull.VALUE);
-        }
+    private static RawBuilder value(RawBuilder reply, Optional<RawDocument> document) {
+        return document.isEmpty() ? reply.put("value", BsonNull.VALUE) : reply.put("value", document.get());
+    }
+
+    /** Compiles the projection before the write, so that an invalid one changes nothing. */
+    private UnaryOperator<RawDocument> projection(
+            FindAndModifyRequest request, FindQuery query, Variables variables, Operation operation) {
         if (request.projection().isEmpty()) {
-            return reply.put("value", document.get());
+            return UnaryOperator.identity();
+        }
+        Projection projection = Projection.parseFind(request.projection(), variables);
+        if (request.answerNew() && projection.isPositional()) {
+            throw ErrorCode.BAD_VALUE.because("cannot use a positional projection and return the new document");
         }
         RunContext context =
                 member.context(new DocumentCursor.Puller(operation)).with(query.collation());
-        Variables variables = Variables.of(request.let(), context);
-        Projector projector =
-                Projector.of(Projection.parseFind(request.projection(), variables), query.filter(), context);
-        return reply.put("value", projector.apply(document.get()));
+        return Projector.of(projection, query.filter(), context)::apply;
     }
 }

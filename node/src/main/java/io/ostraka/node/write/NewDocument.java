@@ -8,6 +8,7 @@ import io.ostraka.core.bson.BsonCheck;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.time.Ids;
 import java.util.function.LongSupplier;
 import org.bson.BsonObjectId;
@@ -33,6 +34,7 @@ final class NewDocument {
         RawCursor id = document.find("_id");
         if (id != null) {
             checkId(id);
+            checkOnlyId(id.copy());
         }
         boolean idFirst = cursor.next() && cursor.nameEquals("_id");
         if (idFirst && !hasEmptyTimestamp(document)) {
@@ -89,11 +91,13 @@ final class NewDocument {
         switch (id.type()) {
             case ARRAY -> throw INVALID_ID_FIELD.because("The '_id' value cannot be of type array");
             case REGULAR_EXPRESSION -> throw INVALID_ID_FIELD.because("The '_id' value cannot be of type regex");
-            case UNDEFINED -> throw BAD_VALUE.because("The '_id' value cannot be of type undefined");
+            case UNDEFINED -> throw INVALID_ID_FIELD.because("The '_id' value cannot be of type undefined");
             case DOCUMENT -> {
                 RawCursor inner = id.document().cursor();
                 while (inner.next()) {
-                    if (inner.nameLength() > 0 && inner.array()[inner.nameOffset()] == '$') {
+                    if (inner.nameLength() > 0
+                            && inner.array()[inner.nameOffset()] == '$'
+                            && !FieldPath.isReferencePart(inner.name())) {
                         throw DOLLAR_PREFIXED_FIELD_NAME.because(
                                 "_id fields may not contain '$'-prefixed fields: %s is not valid for storage.",
                                 inner.name());
@@ -116,5 +120,13 @@ final class NewDocument {
 
     private static boolean isEmptyTimestamp(RawCursor cursor) {
         return cursor.typeByte() == TIMESTAMP && cursor.int64() == 0 && !cursor.nameEquals("_id");
+    }
+
+    private static void checkOnlyId(RawCursor field) {
+        while (field.next()) {
+            if (field.nameEquals("_id")) {
+                throw BAD_VALUE.because("can't have multiple _id fields in one document");
+            }
+        }
     }
 }

@@ -125,7 +125,7 @@ public final class Validators {
         if (known != null && isSame(known.options(), collection.options())) {
             return known;
         }
-        Filter filter = FilterParser.parse(collection.options().getDocument("validator"));
+        Filter filter = FilterParser.parseStored(collection.options().getDocument("validator"));
         Optional<DocumentTest> test = hasExpressions(filter)
                 ? Optional.empty()
                 : Optional.of(FilterCompiler.compile(filter, contexts.get().with(collection.collation())));

@@ -9,6 +9,7 @@ import static io.ostraka.core.error.ErrorCode.REGEX_OPTIONS_NOT_STRING;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.query.regex.Pattern;
+import io.ostraka.query.run.RunContext;
 import io.ostraka.query.value.Values;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -25,21 +26,25 @@ final class RegexFunctions {
     private static final List<String> NAMES = List.of("input", "regex", "options");
 
     static final List<Function> ALL = List.of(
-            Function.named("$regexFind", 2, NAMES, (arguments, _) -> {
-                BsonArray found = find("$regexFind", arguments, 1);
+            Function.named("$regexFind", 2, NAMES, (arguments, context) -> {
+                BsonArray found = find("$regexFind", arguments, 1, context);
                 return found.isEmpty() ? BsonNull.VALUE : found.get(0);
             }),
-            Function.named("$regexFindAll", 2, NAMES, (arguments, _) -> find("$regexFindAll", arguments, 1_000_000)),
+            Function.named(
+                    "$regexFindAll",
+                    2,
+                    NAMES,
+                    (arguments, context) -> find("$regexFindAll", arguments, 1_000_000, context)),
             Function.named(
                     "$regexMatch",
                     2,
                     NAMES,
-                    (arguments, _) ->
-                            Values.of(!find("$regexMatch", arguments, 1).isEmpty())));
+                    (arguments, context) -> Values.of(
+                            !find("$regexMatch", arguments, 1, context).isEmpty())));
 
     private RegexFunctions() {}
 
-    private static BsonArray find(String name, BsonValue[] arguments, int most) {
+    private static BsonArray find(String name, BsonValue[] arguments, int most, RunContext context) {
         BsonArray all = new BsonArray();
         if (Values.isNullish(arguments[0]) || Values.isNullish(arguments[1])) {
             return all;
@@ -52,7 +57,7 @@ final class RegexFunctions {
         byte[] utf8 = arguments[0].asString().getValue().getBytes(StandardCharsets.UTF_8);
         int from = 0;
         while ((from == 0 || from < utf8.length) && all.size() < most) {
-            Optional<Pattern.Match> match = pattern.find(utf8, from);
+            Optional<Pattern.Match> match = pattern.find(utf8, from, context.interruption()::check);
             if (match.isEmpty()) {
                 break;
             }

@@ -6,15 +6,25 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.run.RunContext;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Which element of an array a filter matched: what {@code $} stands for in updates and projections. If a filter asks
- * several things of one array, the first element that meets most of them counts.
+ * Finds the array position at which a filter matched, which {@code $} stands for in updates and projections.
+ *
+ * <p>A condition matches at positions of the first array whose elements it searches; an explicit position such as
+ * {@code a.0} searches nothing. The conditions on the array in question decide: the first element that meets most of
+ * them counts. Conditions on other arrays decide only if those match nowhere.
  */
+@NullMarked
 public final class ArrayPosition {
     private final FieldPath array;
-    private final List<DocumentTest> conditions = new ArrayList<>();
+    private final List<Condition> own = new ArrayList<>();
+    private final List<Condition> others = new ArrayList<>();
+
+    private record Condition(FieldPath path, PathWalk.CursorTest test, boolean elemMatch) {}
 
     private ArrayPosition(FieldPath array) {
         this.array = array;
@@ -30,37 +40,44 @@ public final class ArrayPosition {
         switch (filter) {
             case Filter.And(var all) -> all.forEach(part -> collect(part, context));
             case Filter.Or(var any) -> any.forEach(part -> collect(part, context));
+            case Filter.Field(var path, ValueTest.AllOf(var all)) ->
+                all.forEach(part -> collect(new Filter.Field(path, part), context));
             case Filter.Field(var path, var test)
-            when array.isPrefixOf(path) && !(test instanceof ValueTest.Not) -> {
-                // The element is put into an array of its own under the array's name, and the condition asked of that.
-                FieldPath below = FieldPath.of(
-                        path.length() == array.length()
-                                ? array.last()
-                                : array.last() + "." + path.from(array.length()).text());
-                conditions.add(FilterCompiler.compile(new Filter.Field(below, test), context));
+            when !(test instanceof ValueTest.Not) -> {
+                boolean elemMatch = test instanceof ValueTest.ElementIs || test instanceof ValueTest.ElementMatches;
+                PathWalk.CursorTest compiled = FilterCompiler.value(test, context);
+                // Existence and geospatial tests take an array whole, but still match at one of its elements.
+                (array.isPrefixOf(path) ? own : others)
+                        .add(new Condition(
+                                path,
+                                elemMatch || test instanceof ValueTest.Size ? compiled : compiled::test,
+                                elemMatch));
             }
             case Filter.Field _, Filter.Nor _, Filter.Expr _, Filter.Schema _, Filter.Text _, Filter.Always _ -> {}
         }
     }
 
-    /** The position of the element in a document that matches the filter, or -1 where no array was matched. */
+    /** The position in a document that matches the filter, or -1 if no condition matched at an array element. */
     public int in(RawDocument document) {
-        RawCursor found = array.find(document);
-        if (found == null || !found.isArray() || conditions.isEmpty()) {
-            return -1;
+        int position = best(own, document);
+        return position >= 0 ? position : best(others, document);
+    }
+
+    private static int best(List<Condition> conditions, RawDocument document) {
+        List<BitSet> matches = new ArrayList<>();
+        BitSet any = new BitSet();
+        for (Condition condition : conditions) {
+            BitSet positions = new BitSet();
+            search(document.find(condition.path.first()), 1, condition, positions);
+            matches.add(positions);
+            any.or(positions);
         }
         int best = -1;
         int bestMet = 0;
-        RawCursor element = found.document().cursor();
-        for (int i = 0; element.next(); i++) {
-            RawDocument alone = new RawBuilder(element.elementSize() + 64)
-                    .openArray(array.last())
-                    .value("0", element)
-                    .close()
-                    .build();
+        for (int i = any.nextSetBit(0); i >= 0; i = any.nextSetBit(i + 1)) {
             int met = 0;
-            for (DocumentTest condition : conditions) {
-                met += condition.test(alone) ? 1 : 0;
+            for (BitSet positions : matches) {
+                met += positions.get(i) ? 1 : 0;
             }
             if (met > bestMet) {
                 best = i;
@@ -68,5 +85,38 @@ public final class ArrayPosition {
             }
         }
         return best;
+    }
+
+    private static void search(@Nullable RawCursor value, int part, Condition condition, BitSet positions) {
+        if (value == null || !(value.isArray() || value.isDocument())) {
+            return;
+        }
+        FieldPath path = condition.path;
+        if (value.isArray()) {
+            RawCursor element = value.document().cursor();
+            for (int i = 0; element.next(); i++) {
+                if (matches(element, part, condition)) {
+                    positions.set(i);
+                }
+            }
+        }
+        if (part < path.length() && positions.isEmpty()) {
+            search(value.document().find(path.part(part)), part + 1, condition, positions);
+        }
+    }
+
+    private static boolean matches(RawCursor element, int part, Condition condition) {
+        if (part < condition.path.length()) {
+            return element.isDocument() && PathWalk.any(element.document(), condition.path, part, condition.test);
+        }
+        if (condition.elemMatch) {
+            return condition.test.test(new RawBuilder(element.elementSize() + 16)
+                    .openArray("")
+                    .value("0", element)
+                    .close()
+                    .build()
+                    .find(""));
+        }
+        return condition.test.looksIntoArrays() && condition.test.test(element);
     }
 }

@@ -2,6 +2,7 @@ package io.ostraka.query.filter;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.ValueTest.Comparison;
 import io.ostraka.query.regex.Pattern;
@@ -234,7 +235,7 @@ public final class FilterBounds {
     }
 
     private static Intervals pattern(ValueTest.Matches matches) {
-        Interval strings = Pattern.of(matches.pattern(), matches.options())
+        Interval strings = Pattern.lenient(matches.pattern(), matches.options())
                 .prefix()
                 .map(prefix -> Interval.upTo(new BsonString(prefix), next(prefix)))
                 .orElse(TypeRange.of(BsonType.STRING));
@@ -253,7 +254,7 @@ public final class FilterBounds {
 
     /**
      * The values a filter demands paths to equal, in the order of the filter: what an upsert begins with, and what
-     * names one owner of a shard key. Follows conjunctions, {@code $in} and {@code $all} of one value, {@code $or} of
+     * names one owner of a shard key. Follows conjunctions, {@code $all}, {@code $in} of one value, {@code $or} of
      * one part. Null counts as a value.
      */
     public static Map<FieldPath, BsonValue> equalities(Filter filter) {
@@ -294,9 +295,12 @@ public final class FilterBounds {
             case Filter.Field(var path, ValueTest.Compare(var comparison, var operand))
             when comparison == Comparison.EQUAL -> found.accept(path, operand);
             case Filter.Field(var path, ValueTest.In(var values, var patterns))
-            when values.size() == 1 && patterns.isEmpty() -> found.accept(path, values.getFirst());
-            case Filter.Field(var path, ValueTest.AllOf(var all))
-            when all.size() == 1 -> demanded(new Filter.Field(path, all.getFirst()), found);
+            when !values.isEmpty()
+                    && patterns.isEmpty()
+                    && values.stream().allMatch(value -> ValueOrder.equal(value, values.getFirst())) ->
+                found.accept(path, values.getFirst());
+            case Filter.Field(var path, ValueTest.AllOf(var all)) ->
+                all.forEach(part -> demanded(new Filter.Field(path, part), found));
             case Filter.Or _,
                     Filter.Field _,
                     Filter.Nor _,

@@ -29,7 +29,10 @@ public final class FilterCompiler {
             }
             case Filter.Field(var path, var test) -> field(path, test, context);
             case Filter.Expr expr -> document -> Evaluator.isTrue(expr.expression(), new Scope(document, context));
-            case Filter.Schema(var schema, var unused) -> document -> SchemaTest.meets(schema, document);
+            case Filter.Schema(var schema, var unused) -> {
+                SchemaTest test = new SchemaTest(context.interruption()::check);
+                yield document -> test.meets(schema, document);
+            }
             case Filter.Text text ->
                 // Until it is known which index answers it nothing is compiled for good: rules say what words are.
                 document -> text.query()
@@ -87,14 +90,14 @@ public final class FilterCompiler {
     }
 
     /** A test of one value, without looking into it as an array unless the test itself does. */
-    private static CursorTest value(ValueTest test, RunContext context) {
+    static CursorTest value(ValueTest test, RunContext context) {
         return switch (test) {
             case ValueTest.Compare(var comparison, var operand) ->
                 folding(ValueTests.compare(comparison, context.collation().fold(operand)), List.of(operand), context);
             case ValueTest.In in -> in(in, context);
             case ValueTest.Exists() -> whole(value -> value != null);
             case ValueTest.TypeIs(var types) -> ValueTests.type(types);
-            case ValueTest.Matches matches -> ValueTests.matches(matches);
+            case ValueTest.Matches matches -> ValueTests.matches(matches, context);
             case ValueTest.Mod mod -> ValueTests.mod(mod);
             case ValueTest.Size(var count) ->
                 whole(value -> value != null && value.isArray() && ValueTests.count(value.document()) == count);
@@ -131,12 +134,12 @@ public final class FilterCompiler {
 
     private static CursorTest in(ValueTest.In in, RunContext context) {
         if (context.collation().isSimple()) {
-            return ValueTests.in(in);
+            return ValueTests.in(in, context);
         }
         List<BsonValue> folded =
                 in.values().stream().map(context.collation()::fold).toList();
-        CursorTest values = folding(ValueTests.in(new ValueTest.In(folded, List.of())), in.values(), context);
-        CursorTest patterns = ValueTests.in(new ValueTest.In(List.of(), in.patterns()));
+        CursorTest values = folding(ValueTests.in(new ValueTest.In(folded, List.of()), context), in.values(), context);
+        CursorTest patterns = ValueTests.in(new ValueTest.In(List.of(), in.patterns()), context);
         return value -> values.test(value) || patterns.test(value);
     }
 

@@ -81,6 +81,11 @@ public final class FilterParser {
         return read;
     }
 
+    /** Parses a stored validator or partial filter, without the checks that earlier releases did not make. */
+    public static Filter parseStored(BsonDocument filter) {
+        return parse(filter, new Within(0, Variables.NONE, false, true));
+    }
+
     /** Every operator there is, sorted. */
     public static List<String> names() {
         Set<String> names = new TreeSet<>(TOP_LEVEL.keySet());

@@ -26,7 +26,7 @@ final class PathWalk {
         return any(document, path, 0, test);
     }
 
-    private static boolean any(RawDocument document, FieldPath path, int part, CursorTest test) {
+    static boolean any(RawDocument document, FieldPath path, int part, CursorTest test) {
         RawCursor found = document.find(path.part(part));
         return found == null ? test.test(null) : at(found, path, part, test);
     }
@@ -47,7 +47,7 @@ final class PathWalk {
             if (element.isDocument() && any(element.document(), path, part + 1, test)) {
                 return true;
             }
-            if (i == position && at(element, path, part + 1, test)) {
+            if (i == position && atPosition(element, path, part + 1, test)) {
                 return true;
             }
         }
@@ -64,5 +64,13 @@ final class PathWalk {
             }
         }
         return test.test(found);
+    }
+
+    /** An element selected by its position is tested whole, and a scalar has nothing below it, not even a missing value. */
+    private static boolean atPosition(RawCursor element, FieldPath path, int part, CursorTest test) {
+        if (part == path.length() - 1) {
+            return test.test(element);
+        }
+        return (element.isDocument() || element.isArray()) && at(element, path, part, test);
     }
 }

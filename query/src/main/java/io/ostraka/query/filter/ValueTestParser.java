@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_REGEX;
 import static io.ostraka.core.error.ErrorCode.INVALID_REGEX_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.REGEX_OPTIONS_TWICE;
 
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.ValueTest.Bits;
 import io.ostraka.query.filter.ValueTest.Comparison;
@@ -44,14 +45,14 @@ public final class ValueTestParser {
             Map.entry("$geoWithin", (argument, _, _) -> GeoTests.within(argument)),
             Map.entry("$gt", (argument, _, _) -> compare(Comparison.GREATER, argument)),
             Map.entry("$gte", (argument, _, _) -> compare(Comparison.GREATER_OR_EQUAL, argument)),
-            Map.entry("$in", (argument, _, _) -> in("$in", argument)),
+            Map.entry("$in", (argument, _, within) -> in("$in", argument, within)),
             Map.entry("$lt", (argument, _, _) -> compare(Comparison.LESS, argument)),
             Map.entry("$lte", (argument, _, _) -> compare(Comparison.LESS_OR_EQUAL, argument)),
-            Map.entry("$mod", (argument, _, _) -> mod(argument)),
+            Map.entry("$mod", (argument, _, within) -> mod(argument, within)),
             Map.entry("$ne", (argument, _, _) -> ne(argument)),
             Map.entry("$near", (argument, beside, _) -> GeoTests.near("$near", argument, beside)),
             Map.entry("$nearSphere", (argument, beside, _) -> GeoTests.near("$nearSphere", argument, beside)),
-            Map.entry("$nin", (argument, _, _) -> new ValueTest.Not(List.of(in("$nin", argument)))),
+            Map.entry("$nin", (argument, _, within) -> new ValueTest.Not(List.of(in("$nin", argument, within)))),
             Map.entry("$not", (argument, _, within) -> not(argument, within)),
             Map.entry("$regex", ValueTestParser::regex),
             Map.entry("$size", (argument, _, _) -> size(argument)),
@@ -66,7 +67,7 @@ public final class ValueTestParser {
 
     static List<ValueTest> fieldValue(BsonValue value, Within within) {
         if (value.isRegularExpression()) {
-            return List.of(pattern(value.asRegularExpression()));
+            return List.of(pattern(value.asRegularExpression(), within));
         }
         if (value.isDocument() && isOperators(value.asDocument())) {
             return operators(value.asDocument(), within);
@@ -95,7 +96,7 @@ public final class ValueTestParser {
             if (GeoTests.isDistance(name) && GeoTests.isNear(document)) {
                 return;
             }
-            Operator operator = TABLE.get(name);
+            Operator operator = TABLE.get(name.equals("$within") ? "$geoWithin" : name);
             if (operator == null) {
                 throw BAD_VALUE.because("unknown operator: %s", name);
             }
@@ -121,7 +122,7 @@ public final class ValueTestParser {
         return new ValueTest.Not(List.of(compare(Comparison.EQUAL, operand)));
     }
 
-    private static ValueTest.In in(String name, BsonValue argument) {
+    private static ValueTest.In in(String name, BsonValue argument, Within within) {
         if (!argument.isArray()) {
             throw BAD_VALUE.because("%s needs an array", name);
         }
@@ -135,7 +136,7 @@ public final class ValueTestParser {
                 throw BAD_VALUE.because("%s cannot contain undefined", name);
             }
             if (value.isRegularExpression()) {
-                patterns.add(pattern(value.asRegularExpression()));
+                patterns.add(pattern(value.asRegularExpression(), within));
             } else {
                 values.add(value);
             }
@@ -152,7 +153,7 @@ public final class ValueTestParser {
         Set<Integer> types = new HashSet<>();
         List<BsonValue> named = argument.isArray() ? argument.asArray().getValues() : List.of(argument);
         if (named.isEmpty()) {
-            throw io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE.because("$type must match at least one type");
+            throw ErrorCode.FAILED_TO_PARSE.because("$type must match at least one type");
         }
         for (BsonValue type : named) {
             if (type.isString() && type.asString().getValue().equals("number")) {
@@ -170,18 +171,17 @@ public final class ValueTestParser {
                 }
                 types.add((int) Values.toLong(type));
             } else {
-                throw io.ostraka.core.error.ErrorCode.TYPE_MISMATCH.because(
-                        "type must be represented as a number or a string");
+                throw ErrorCode.TYPE_MISMATCH.because("type must be represented as a number or a string");
             }
         }
         return new ValueTest.TypeIs(types);
     }
 
-    static ValueTest.Matches pattern(BsonRegularExpression regex) {
-        return checked(new ValueTest.Matches(regex.getPattern(), regex.getOptions()));
+    static ValueTest.Matches pattern(BsonRegularExpression regex, Within within) {
+        return checked(new ValueTest.Matches(regex.getPattern(), regex.getOptions()), within);
     }
 
-    private static ValueTest.Matches checked(ValueTest.Matches matches) {
+    private static ValueTest.Matches checked(ValueTest.Matches matches, Within within) {
         for (char option : matches.options().toCharArray()) {
             if ("imsxu".indexOf(option) < 0) {
                 throw INVALID_REGEX_OPTIONS.because("invalid flag in regex options: %s", option);
@@ -190,7 +190,9 @@ public final class ValueTestParser {
         if (matches.pattern().indexOf('\0') >= 0) {
             throw INVALID_REGEX.because("Regular expression cannot contain an embedded null byte");
         }
-        Pattern.of(matches.pattern(), matches.options()); // refuses what is no pattern
+        if (!within.stored()) {
+            Pattern.of(matches.pattern(), matches.options());
+        }
         return matches;
     }
 
@@ -201,7 +203,7 @@ public final class ValueTestParser {
         }
         String given = options == null ? "" : options.asString().getValue();
         if (argument.isString()) {
-            return checked(new ValueTest.Matches(argument.asString().getValue(), given));
+            return checked(new ValueTest.Matches(argument.asString().getValue(), given), within);
         }
         if (!argument.isRegularExpression()) {
             throw BAD_VALUE.because("$regex has to be a string");
@@ -210,10 +212,10 @@ public final class ValueTestParser {
         if (options != null && !regex.getOptions().isEmpty()) {
             throw REGEX_OPTIONS_TWICE.because("options set in both $regex and $options");
         }
-        return checked(new ValueTest.Matches(regex.getPattern(), options == null ? regex.getOptions() : given));
+        return checked(new ValueTest.Matches(regex.getPattern(), options == null ? regex.getOptions() : given), within);
     }
 
-    private static ValueTest mod(BsonValue argument) {
+    private static ValueTest mod(BsonValue argument, Within within) {
         if (!argument.isArray()) {
             throw BAD_VALUE.because("malformed mod, needs to be an array");
         }
@@ -228,6 +230,9 @@ public final class ValueTestParser {
                     || Double.isInfinite(Values.toDouble(part))) {
                 throw BAD_VALUE.because("malformed mod, %s is not a finite number", Values.show(part));
             }
+        }
+        if (!within.stored() && !parts.stream().allMatch(ValueTests::fitsLong)) {
+            throw BAD_VALUE.because("malformed mod, divisor and remainder must fit into 64 bits");
         }
         long divisor = Values.toLong(parts.get(0));
         if (divisor == 0) {
@@ -252,7 +257,8 @@ public final class ValueTestParser {
         if (Values.isNumber(argument)) {
             long mask = Values.toLong(argument);
             if (mask < 0 || !Values.isWhole(argument)) {
-                throw BAD_VALUE.because("bit mask must be a non-negative whole number, not %s", Values.show(argument));
+                throw ErrorCode.FAILED_TO_PARSE.because(
+                        "bit mask must be a non-negative whole number, not %s", Values.show(argument));
             }
             for (int i = 0; i < 64; i++) {
                 if ((mask >>> i & 1) == 1) {
@@ -302,11 +308,12 @@ public final class ValueTestParser {
                 : new ValueTest.ElementIs(operators(document, within.deeper()));
     }
 
-    private static final Set<String> FIELD_LEVEL = Set.of("$and", "$or", "$nor", "$expr");
+    private static final Set<String> FIELD_LEVEL =
+            Set.of("$and", "$or", "$nor", "$expr", "$comment", "$alwaysTrue", "$alwaysFalse");
 
     private static ValueTest not(BsonValue argument, Within within) {
         if (argument.isRegularExpression()) {
-            return new ValueTest.Not(List.of(pattern(argument.asRegularExpression())));
+            return new ValueTest.Not(List.of(pattern(argument.asRegularExpression(), within)));
         }
         if (!argument.isDocument() || !isOperators(argument.asDocument())) {
             throw BAD_VALUE.because("$not needs a regex or a document");
@@ -326,7 +333,7 @@ public final class ValueTestParser {
                 }
                 tests.add(elemMatch(part.asDocument().get("$elemMatch"), within));
             } else if (part.isRegularExpression()) {
-                tests.add(pattern(part.asRegularExpression()));
+                tests.add(pattern(part.asRegularExpression(), within));
             } else {
                 tests.add(compare(Comparison.EQUAL, part));
             }

@@ -7,13 +7,18 @@ import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.query.filter.PathWalk.CursorTest;
 import io.ostraka.query.filter.ValueTest.Comparison;
 import io.ostraka.query.regex.Pattern;
+import io.ostraka.query.run.RunContext;
 import io.ostraka.query.value.Values;
 import java.util.Set;
+import org.bson.BsonInt64;
 import org.bson.BsonType;
 import org.bson.BsonValue;
 
 /** The tests of single values, prepared. */
 final class ValueTests {
+    private static final BsonValue LONG_MIN = new BsonInt64(Long.MIN_VALUE);
+    private static final BsonValue LONG_MAX = new BsonInt64(Long.MAX_VALUE);
+
     private ValueTests() {}
 
     static int count(RawDocument array) {
@@ -36,7 +41,8 @@ final class ValueTests {
             return value -> value != null && ValueOrder.compare(value, prepared) == 0;
         }
         if (type == BsonType.MIN_KEY || type == BsonType.MAX_KEY) {
-            return value -> value != null && holds(comparison, ValueOrder.compare(value, prepared));
+            int missing = type == BsonType.MIN_KEY ? 1 : -1;
+            return value -> holds(comparison, value == null ? missing : ValueOrder.compare(value, prepared));
         }
         int rank = ValueOrder.canonicalType(type);
         boolean number = rank == 10;
@@ -71,8 +77,9 @@ final class ValueTests {
     }
 
     /** Few values are compared one by one, many are searched in order. */
-    static CursorTest in(ValueTest.In in) {
-        CursorTest[] patterns = in.patterns().stream().map(ValueTests::matches).toArray(CursorTest[]::new);
+    static CursorTest in(ValueTest.In in, RunContext context) {
+        CursorTest[] patterns =
+                in.patterns().stream().map(pattern -> matches(pattern, context)).toArray(CursorTest[]::new);
         boolean hasNull = in.values().stream().anyMatch(BsonValue::isNull);
         CursorTest values = in.values().size() <= 8 ? oneByOne(in) : bySearch(in);
         return value -> {
@@ -129,14 +136,15 @@ final class ValueTests {
         return value -> value != null && types.contains((int) value.typeByte());
     }
 
-    static CursorTest matches(ValueTest.Matches matches) {
-        Pattern pattern = Pattern.of(matches.pattern(), matches.options());
+    static CursorTest matches(ValueTest.Matches matches, RunContext context) {
+        Runnable checkpoint = context.interruption()::check;
+        Pattern pattern = Pattern.lenient(matches.pattern(), matches.options());
         return value -> {
             if (value == null) {
                 return false;
             }
             if (value.typeByte() == 0x02 || value.typeByte() == 0x0E) {
-                return pattern.find(value);
+                return pattern.find(value, checkpoint);
             }
             if (value.typeByte() == 0x0B) {
                 var stored = value.value().asRegularExpression();
@@ -153,11 +161,7 @@ final class ValueTests {
                 return false;
             }
             BsonValue number = value.value();
-            double real = Values.toDouble(number);
-            if (Double.isNaN(real) || Double.isInfinite(real)) {
-                return false;
-            }
-            return Values.toLong(number) % mod.divisor() == mod.remainder();
+            return fitsLong(number) && Values.toLong(number) % mod.divisor() == mod.remainder();
         };
     }
 
@@ -188,5 +192,10 @@ final class ValueTests {
             case ALL_CLEAR -> test.positions().stream().noneMatch(isSet::test);
             case ANY_CLEAR -> !test.positions().stream().allMatch(isSet::test);
         };
+    }
+
+    /** Whether a number's integral part is a 64-bit integer. */
+    static boolean fitsLong(BsonValue number) {
+        return ValueOrder.compareNumbers(number, LONG_MIN) >= 0 && ValueOrder.compareNumbers(number, LONG_MAX) <= 0;
     }
 }

@@ -81,7 +81,7 @@ public record IndexDefinition(
     }
 
     public Optional<Filter> partial() {
-        return partialFilter.map(FilterParser::parse);
+        return partialFilter.map(filter -> FilterParser.parseStored(filter.toBson()));
     }
 
     /** Directions of a key's parts, as {@link io.ostraka.core.key.KeyString#decode} takes them: of a wildcard the path and the value. */

@@ -323,7 +323,7 @@ final class IndexParser {
         if (!option.isDocument()) {
             throw TYPE_MISMATCH.because("The field 'partialFilterExpression' must be an object");
         }
-        Filter filter = FilterParser.parse(option.document());
+        Filter filter = FilterParser.parseStored(option.document().toBson());
         if (!PartialFilters.isAllowed(filter)) {
             throw CANNOT_CREATE_INDEX.because(
                     "unsupported expression in partial index: use equality, comparison, $exists: true, $type, $and,"

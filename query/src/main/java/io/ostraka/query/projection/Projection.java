@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.bson.BsonDocument;
 
 /**
@@ -51,6 +52,15 @@ public record Projection(Mode mode, Branch root, BsonDocument source) {
     public record Branch(Map<String, Node> fields) implements Node {
         public Branch {
             fields = Collections.unmodifiableMap(new LinkedHashMap<>(fields));
+        }
+
+        boolean any(Predicate<Node> test) {
+            for (Node node : fields.values()) {
+                if (test.test(node) || (node instanceof Branch below && below.any(test))) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 
@@ -119,6 +129,11 @@ public record Projection(Mode mode, Branch root, BsonDocument source) {
     /** Whether it shows such a field itself: then it is for another process, which needs it. */
     public boolean tells() {
         return root.fields.keySet().stream().anyMatch(Metadata::isField);
+    }
+
+    /** Whether a field is projected with the positional operator. */
+    public boolean isPositional() {
+        return root.any(node -> node instanceof Positional);
     }
 
     /** Whether this only names whole top-level fields, which explain calls simple. */

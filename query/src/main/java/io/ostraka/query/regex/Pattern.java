@@ -1,99 +1,70 @@
 package io.ostraka.query.regex;
 
-import static io.ostraka.core.error.ErrorCode.INTERRUPTED;
-import static io.ostraka.core.error.ErrorCode.INVALID_REGEX;
-import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
-
 import io.ostraka.core.bson.Bytes;
 import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jcodings.specific.UTF8Encoding;
-import org.joni.Matcher;
-import org.joni.Option;
-import org.joni.Regex;
-import org.joni.Region;
-import org.joni.Syntax;
-import org.joni.WarnCallback;
-import org.joni.exception.JOniException;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * A compiled regular expression in Perl's syntax, run on UTF-8 bytes as they lie in the document. A pattern that runs
- * wild on one value is stopped, and so is one whose thread is interrupted.
+ * A compiled PCRE pattern that runs on UTF-8 bytes in place. Immutable and thread-safe.
+ *
+ * <p>A search calls its {@code checkpoint} at short intervals, which may yield the thread or throw to end the search.
+ * Backtracking is limited by a count, so results do not depend on load.
  */
+@NullMarked
 public final class Pattern {
-    /** Longest a pattern may work on one value. */
-    private static final long VALUE_NANOS_MAX = 2_000_000_000L;
+    private static final int MAX_BYTES = 32_764;
 
-    private static final int LENGTH_MAX = 32_764;
+    private final Program program;
 
-    private final Regex regex;
-    private final Optional<String> prefix;
-
-    private Pattern(Regex regex, Optional<String> prefix) {
-        this.regex = regex;
-        this.prefix = prefix;
+    private Pattern(String pattern, String options, boolean strict) {
+        if (pattern.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
+            throw invalid("pattern is longer than " + MAX_BYTES + " bytes");
+        }
+        program = PatternParser.parse(new PatternReader(pattern, options, strict));
     }
 
     /**
      * Compiles a pattern.
      *
-     * @param options of {@code i m s x u}; others are ignored here and refused by who reads them
-     * @throws io.ostraka.core.error.CommandException 51091 if it is no pattern
+     * @param options any of {@code i m s x u}; the caller rejects others
+     * @throws CommandException 51091 if the pattern is invalid
      */
     public static Pattern of(String pattern, String options) {
-        byte[] utf8 = pattern.getBytes(StandardCharsets.UTF_8);
-        if (utf8.length > LENGTH_MAX) {
-            throw INVALID_REGEX.because("Regular expression is invalid: pattern is longer than %d bytes", LENGTH_MAX);
-        }
-        int flags = Option.CAPTURE_GROUP;
-        flags |= options.indexOf('i') >= 0 ? Option.IGNORECASE : 0;
-        flags |= options.indexOf('m') >= 0 ? Option.NEGATE_SINGLELINE : Option.SINGLELINE;
-        flags |= options.indexOf('s') >= 0 ? Option.MULTILINE : 0; // in this library's words: dot matches newline
-        flags |= options.indexOf('x') >= 0 ? Option.EXTEND : 0;
-        try {
-            Regex regex =
-                    new Regex(utf8, 0, utf8.length, flags, UTF8Encoding.INSTANCE, Syntax.PerlNG, WarnCallback.NONE);
-            return new Pattern(regex, prefixOf(pattern, options));
-        } catch (JOniException | ArrayIndexOutOfBoundsException | StackOverflowError e) {
-            throw INVALID_REGEX.because("Regular expression is invalid: %s", String.valueOf(e.getMessage()));
-        }
+        return new Pattern(pattern, options, true);
     }
 
-    /** The text every match begins with, where the pattern is anchored at the start and says so plainly. */
+    /** Compiles a pattern that an earlier release may have stored, in which an unknown escape stands for its letter. */
+    public static Pattern lenient(String pattern, String options) {
+        return new Pattern(pattern, options, false);
+    }
+
+    static CommandException invalid(String reason) {
+        return ErrorCode.INVALID_REGEX.because("Regular expression is invalid: %s", reason);
+    }
+
+    /** The text that every matching string starts with, if the pattern is anchored and continues with a literal. */
     public Optional<String> prefix() {
-        return prefix;
+        Instruction first = program.code()[program.start()];
+        Instruction second = program.code()[first.next()];
+        return first.op() == Instruction.Op.TEXT_START && second.op() == Instruction.Op.LITERAL
+                ? Optional.of(new String(second.literal(), StandardCharsets.UTF_8))
+                : Optional.empty();
     }
 
-    private static Optional<String> prefixOf(String pattern, String options) {
-        if (!pattern.startsWith("^") || !options.isEmpty() || pattern.indexOf('|') >= 0) {
-            return Optional.empty();
-        }
-        StringBuilder prefix = new StringBuilder();
-        for (int i = 1; i < pattern.length(); i++) {
-            char c = pattern.charAt(i);
-            if ("\\^$.[]()*+?{}#".indexOf(c) >= 0) {
-                if ("*?{".indexOf(c) >= 0 && !prefix.isEmpty()) {
-                    prefix.setLength(prefix.offsetByCodePoints(prefix.length(), -1));
-                }
-                break;
-            }
-            prefix.append(c);
-        }
-        return prefix.isEmpty() ? Optional.empty() : Optional.of(prefix.toString());
-    }
-
-    /** Whether a string or symbol a cursor stands on has a match anywhere. */
-    public boolean find(RawCursor text) {
+    /** Tests a string or symbol. As in MongoDB, a value that exceeds the backtracking limit does not match. */
+    public boolean find(RawCursor text, Runnable checkpoint) {
         int from = text.valueOffset() + 4;
         int to = from + Bytes.getInt(text.array(), text.valueOffset()) - 1;
-        return search(regex.matcherNoRegion(text.array(), from, to, VALUE_NANOS_MAX), from, to);
+        return new Search(program, new Utf8Text(text.array(), from, to), checkpoint).find(from);
     }
 
     /**
-     * Where a pattern was found, in bytes of the whole text.
+     * The byte offsets of a match.
      *
      * @param groups begin and end of each group in turn; -1 where a group took no part
      */
@@ -103,31 +74,20 @@ public final class Pattern {
         }
     }
 
-    /** The first match in UTF-8 text that begins at or after a position. */
-    public Optional<Match> find(byte[] utf8, int from) {
-        Matcher matcher = regex.matcher(utf8, 0, utf8.length, VALUE_NANOS_MAX);
-        if (!search(matcher, from, utf8.length)) {
-            return Optional.empty();
+    /**
+     * Finds the first match at or after a byte offset.
+     *
+     * @throws CommandException 51156 if the backtracking limit is exceeded
+     */
+    public Optional<Match> find(byte[] utf8, int from, Runnable checkpoint) {
+        Search search = new Search(program, new Utf8Text(utf8, 0, utf8.length), checkpoint);
+        if (search.find(from)) {
+            return Optional.of(search.match());
         }
-        Region region = matcher.getRegion();
-        List<Integer> groups = new ArrayList<>();
-        for (int i = 1; region != null && i < region.getNumRegs(); i++) {
-            groups.add(region.getBeg(i));
-            groups.add(region.getEnd(i));
+        if (search.limitExceeded()) {
+            throw ErrorCode.location(
+                    51156, "Error occurred while executing the regular expression: match limit exceeded");
         }
-        return Optional.of(new Match(matcher.getBegin(), matcher.getEnd(), groups));
-    }
-
-    private static boolean search(Matcher matcher, int from, int to) {
-        try {
-            return matcher.searchInterruptible(from, to, Option.DEFAULT) >= 0;
-        } catch (InterruptedException e) {
-            if (Thread.currentThread().isInterrupted()) {
-                throw INTERRUPTED.because("operation was interrupted in a regular expression");
-            }
-            throw MAX_TIME_MS_EXPIRED.because("a regular expression took too long on one value; make it simpler");
-        } catch (StackOverflowError e) {
-            throw INVALID_REGEX.because("a regular expression nests too deeply for this value");
-        }
+        return Optional.empty();
     }
 }

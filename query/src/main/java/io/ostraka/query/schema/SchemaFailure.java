@@ -22,6 +22,9 @@ import org.bson.BsonValue;
  * shows, so it is asked only when a document was refused.
  */
 public final class SchemaFailure {
+    /** Repeats matches that have already finished once, so it needs no deadline. */
+    private static final SchemaTest MATCHER = new SchemaTest(Thread::yield);
+
     private SchemaFailure() {}
 
     /**
@@ -38,7 +41,7 @@ public final class SchemaFailure {
     private static BsonArray rules(Schema schema, Subject subject) {
         BsonArray broken = new BsonArray();
         for (Schema.Rule rule : schema.rules()) {
-            if (!SchemaTest.meets(rule, subject)) {
+            if (!MATCHER.meets(rule, subject)) {
                 broken.add(rule(rule, subject));
             }
         }
@@ -139,7 +142,7 @@ public final class SchemaFailure {
         BsonArray broken = new BsonArray();
         properties.schemas().forEach((name, schema) -> {
             RawCursor found = document.find(name);
-            if (found != null && !SchemaTest.meets(schema, Subject.of(found))) {
+            if (found != null && !MATCHER.meets(schema, Subject.of(found))) {
                 broken.add(property(name, schema, found));
             }
         });
@@ -157,7 +160,7 @@ public final class SchemaFailure {
         RawCursor field = document.cursor();
         while (field.next()) {
             for (Schema.Named each : patterns.named()) {
-                if (SchemaTest.isNamed(each.pattern(), field) && !SchemaTest.meets(each.schema(), Subject.of(field))) {
+                if (MATCHER.isNamed(each.pattern(), field) && !MATCHER.meets(each.schema(), Subject.of(field))) {
                     BsonDocument property = property(field.name(), each.schema(), field);
                     BsonValue details = property.remove("details");
                     broken.add(property.append("regexMatched", new BsonString(each.source()))
@@ -172,12 +175,12 @@ public final class SchemaFailure {
         List<String> names = new ArrayList<>();
         RawCursor field = document.cursor();
         while (field.next()) {
-            if (!SchemaTest.isAdditional(rule, field)) {
+            if (!MATCHER.isAdditional(rule, field)) {
                 continue;
             }
             if (rule.schema().isEmpty()) {
                 names.add(field.name());
-            } else if (!SchemaTest.meets(rule.schema().get(), Subject.of(field))) {
+            } else if (!MATCHER.meets(rule.schema().get(), Subject.of(field))) {
                 return named(rule)
                         .append(
                                 "reason",
@@ -194,7 +197,7 @@ public final class SchemaFailure {
     private static BsonDocument dependencies(Schema.Dependencies dependencies, Subject subject) {
         BsonArray failing = new BsonArray();
         dependencies.byField().forEach((field, dependency) -> {
-            if (subject.document().find(field) == null || SchemaTest.meets(dependency, subject)) {
+            if (subject.document().find(field) == null || MATCHER.meets(dependency, subject)) {
                 return;
             }
             BsonDocument entry = new BsonDocument("conditionalProperty", new BsonString(field));
@@ -225,7 +228,7 @@ public final class SchemaFailure {
         RawCursor item = array.cursor();
         for (int i = 0; item.next(); i++) {
             Schema schema = all.orElse(i < schemas.size() ? schemas.get(i) : null);
-            if (i >= from && schema != null && !SchemaTest.meets(schema, Subject.of(item))) {
+            if (i >= from && schema != null && !MATCHER.meets(schema, Subject.of(item))) {
                 BsonDocument failure =
                         named(rule).append("reason", new BsonString("At least one item did not match the sub-schema"));
                 failure.putAll(schema.annotations());
@@ -249,7 +252,7 @@ public final class SchemaFailure {
     private static BsonArray broken(List<Schema> schemas, Subject subject) {
         BsonArray broken = new BsonArray();
         for (int i = 0; i < schemas.size(); i++) {
-            if (!SchemaTest.meets(schemas.get(i), subject)) {
+            if (!MATCHER.meets(schemas.get(i), subject)) {
                 BsonDocument entry = new BsonDocument("index", new BsonInt32(i));
                 entry.putAll(schemas.get(i).annotations());
                 broken.add(entry.append("details", rules(schemas.get(i), subject)));
@@ -261,7 +264,7 @@ public final class SchemaFailure {
     private static BsonDocument oneOf(Schema.Rule rule, List<Schema> schemas, Subject subject) {
         BsonArray matching = new BsonArray();
         for (int i = 0; i < schemas.size(); i++) {
-            if (SchemaTest.meets(schemas.get(i), subject)) {
+            if (MATCHER.meets(schemas.get(i), subject)) {
                 matching.add(new BsonInt32(i));
             }
         }

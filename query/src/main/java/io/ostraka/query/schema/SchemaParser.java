@@ -288,7 +288,7 @@ public final class SchemaParser {
 
     private static Optional<Schema.Rule> pattern(String name, BsonValue argument, Level level) {
         String source = text(name, argument);
-        return Optional.of(new Schema.Matches(source, Pattern.of(source, "")));
+        return Optional.of(new Schema.Matches(source, Pattern.lenient(source, "")));
     }
 
     private static Optional<Schema.Rule> properties(String name, BsonValue argument, Level level) {
@@ -306,7 +306,7 @@ public final class SchemaParser {
         List<Schema.Named> named = new ArrayList<>();
         document(name, argument)
                 .forEach((source, schema) ->
-                        named.add(new Schema.Named(source, Pattern.of(source, ""), level.within(name, schema))));
+                        named.add(new Schema.Named(source, Pattern.lenient(source, ""), level.within(name, schema))));
         return named;
     }
 
@@ -322,7 +322,7 @@ public final class SchemaParser {
                 : Set.of();
         List<Pattern> patterns = level.schema.containsKey("patternProperties")
                 ? document("patternProperties", level.schema.get("patternProperties")).keySet().stream()
-                        .map(source -> Pattern.of(source, ""))
+                        .map(source -> Pattern.lenient(source, ""))
                         .toList()
                 : List.of();
         return Optional.of(new Schema.AdditionalProperties(

@@ -8,6 +8,8 @@ import io.ostraka.query.regex.Pattern;
 import io.ostraka.query.schema.Schema.End;
 import io.ostraka.query.value.Values;
 import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -25,8 +27,15 @@ public final class SchemaTest {
     private static final byte STRING = 0x02;
     private static final byte BINARY = 0x05;
     private static final byte ENCRYPTED = 6;
+    /** Doubles are rounded to the digits they reliably hold, so that 19.99 is a multiple of 0.01. */
+    private static final MathContext DOUBLE_DIGITS = new MathContext(15, RoundingMode.HALF_EVEN);
 
-    private SchemaTest() {}
+    private final Runnable checkpoint;
+
+    /** @param checkpoint is called regularly during long pattern matches */
+    public SchemaTest(Runnable checkpoint) {
+        this.checkpoint = checkpoint;
+    }
 
     /** What rules are asked of: a value in a document, or the whole document. */
     record Subject(RawCursor cursor, RawDocument whole) {
@@ -91,11 +100,11 @@ public final class SchemaTest {
     }
 
     /** Whether a document meets a schema. */
-    public static boolean meets(Schema schema, RawDocument document) {
+    public boolean meets(Schema schema, RawDocument document) {
         return meets(schema, Subject.of(document));
     }
 
-    static boolean meets(Schema schema, Subject subject) {
+    boolean meets(Schema schema, Subject subject) {
         for (Schema.Rule rule : schema.rules()) {
             if (!meets(rule, subject)) {
                 return false;
@@ -104,7 +113,7 @@ public final class SchemaTest {
         return true;
     }
 
-    static boolean meets(Schema.Rule rule, Subject subject) {
+    boolean meets(Schema.Rule rule, Subject subject) {
         return switch (rule) {
             case Schema.TypeIs(var unused, var types, var source) -> types.contains((int) subject.type());
             case Schema.Among(var values) -> {
@@ -114,7 +123,8 @@ public final class SchemaTest {
             case Schema.Bound bound -> !subject.isNumber() || isWithin(bound, subject.value());
             case Schema.MultipleOf(var divisor) -> !subject.isNumber() || isMultiple(subject.value(), divisor);
             case Schema.Size size -> isSized(size, subject);
-            case Schema.Matches(var unused, var pattern) -> !subject.isString() || pattern.find(subject.cursor());
+            case Schema.Matches(var unused, var pattern) ->
+                !subject.isString() || pattern.find(subject.cursor(), checkpoint);
             case Schema.Required(var names) -> !subject.isObject() || hasAll(subject.document(), names);
             case Schema.Properties(var schemas) ->
                 !subject.isObject()
@@ -147,7 +157,7 @@ public final class SchemaTest {
         };
     }
 
-    static boolean meets(Schema.Dependency dependency, Subject subject) {
+    boolean meets(Schema.Dependency dependency, Subject subject) {
         return switch (dependency) {
             case Schema.NeedsFields(var names) -> hasAll(subject.document(), names);
             case Schema.NeedsSchema(var schema) -> meets(schema, subject);
@@ -174,7 +184,7 @@ public final class SchemaTest {
     private static BigDecimal exact(BsonValue number) {
         return switch (number.getBsonType()) {
             case DECIMAL128 -> ValueOrder.exactValue(decimal(number));
-            case DOUBLE -> new BigDecimal(number.asDouble().getValue());
+            case DOUBLE -> new BigDecimal(number.asDouble().getValue(), DOUBLE_DIGITS);
             default -> BigDecimal.valueOf(number.asNumber().longValue());
         };
     }
@@ -230,11 +240,12 @@ public final class SchemaTest {
     }
 
     /** Whether a field's name is what a pattern asks for. */
-    static boolean isNamed(Pattern pattern, RawCursor field) {
-        return pattern.find(field.name().getBytes(StandardCharsets.UTF_8), 0).isPresent();
+    boolean isNamed(Pattern pattern, RawCursor field) {
+        return pattern.find(field.name().getBytes(StandardCharsets.UTF_8), 0, checkpoint)
+                .isPresent();
     }
 
-    private static boolean eachNamed(List<Schema.Named> named, RawDocument document) {
+    private boolean eachNamed(List<Schema.Named> named, RawDocument document) {
         RawCursor field = document.cursor();
         while (field.next()) {
             for (Schema.Named each : named) {
@@ -247,12 +258,12 @@ public final class SchemaTest {
     }
 
     /** Whether neither a name nor a pattern speaks of a field. */
-    static boolean isAdditional(Schema.AdditionalProperties rule, RawCursor field) {
+    boolean isAdditional(Schema.AdditionalProperties rule, RawCursor field) {
         return !rule.known().contains(field.name())
                 && rule.patterns().stream().noneMatch(pattern -> isNamed(pattern, field));
     }
 
-    private static boolean additional(Schema.AdditionalProperties rule, RawDocument document) {
+    private boolean additional(Schema.AdditionalProperties rule, RawDocument document) {
         RawCursor field = document.cursor();
         while (field.next()) {
             if (isAdditional(rule, field)
@@ -276,7 +287,7 @@ public final class SchemaTest {
         return true;
     }
 
-    private static boolean itemsFrom(int from, Schema schema, RawDocument array) {
+    private boolean itemsFrom(int from, Schema schema, RawDocument array) {
         RawCursor item = array.cursor();
         for (int i = 0; item.next(); i++) {
             if (i >= from && !meets(schema, Subject.of(item))) {
@@ -286,7 +297,7 @@ public final class SchemaTest {
         return true;
     }
 
-    private static boolean itemsAt(List<Schema> schemas, RawDocument array) {
+    private boolean itemsAt(List<Schema> schemas, RawDocument array) {
         RawCursor item = array.cursor();
         for (int i = 0; i < schemas.size() && item.next(); i++) {
             if (!meets(schemas.get(i), Subject.of(item))) {

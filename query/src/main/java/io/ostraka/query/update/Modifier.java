@@ -22,8 +22,8 @@ sealed interface Modifier {
 
     record Rename(String to) implements Modifier {}
 
-    /** How pushed arrays are sorted: by their elements or by fields of them. */
-    record Ordering(boolean whole, boolean descending, SortPattern fields) {}
+    /** How pushed arrays are sorted: by these fields of their elements, or by whole elements if there are none. */
+    record Ordering(boolean descending, List<SortPattern.Part> fields) {}
 
     record Push(List<BsonValue> values, OptionalLong position, OptionalLong slice, Optional<Ordering> sort)
             implements Modifier {
@@ -43,8 +43,8 @@ sealed interface Modifier {
     /** Takes out elements equal to the value. */
     record PullValue(BsonValue value) implements Modifier {}
 
-    /** Takes out elements the filter matches; it is asked of {@code {"": [element]}}. */
-    record PullMatching(Filter filter) implements Modifier {}
+    /** Removes matching elements. The filter tests the fields of documents, or else {@code {"": element}}. */
+    record PullMatching(Filter filter, boolean onFields) implements Modifier {}
 
     record PullAll(List<BsonValue> values) implements Modifier {
         public PullAll {

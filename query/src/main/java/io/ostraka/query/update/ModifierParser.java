@@ -4,9 +4,8 @@ import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
-import io.ostraka.query.filter.Filter;
+import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.filter.ValueTestParser;
 import io.ostraka.query.sort.SortPattern;
@@ -72,13 +71,19 @@ final class ModifierParser {
                     "The update path '%s' contains an empty field name, which is not allowed.", target);
         }
         for (int i = 0; i < target.length(); i++) {
-            boolean reference = i > 0 && FieldPath.isReferencePart(target.part(i));
-            if (target.part(i).startsWith("$") && !reference) {
+            if (UpdatePath.isPositional(target.part(i))) {
                 throw BAD_VALUE.because("The destination field for $rename may not be dynamic: %s", target);
             }
         }
         if (target.text().equals(path)) {
             throw BAD_VALUE.because("The source and target field for $rename must differ: %s: \"%s\"", path, target);
+        }
+        if (target.isPrefixOf(FieldPath.of(path)) || FieldPath.of(path).isPrefixOf(target)) {
+            throw BAD_VALUE.because(
+                    "The source and target field for $rename must not be on the same path: %s: \"%s\"", path, target);
+        }
+        if (target.text().indexOf(0) >= 0) {
+            throw BAD_VALUE.because("The 'to' field for $rename cannot contain an embedded null byte");
         }
         return new Modifier.Rename(target.text());
     }
@@ -126,9 +131,10 @@ final class ModifierParser {
 
     private static List<BsonValue> each(String operator, BsonValue value) {
         if (!value.isArray()) {
-            throw TYPE_MISMATCH.because(
-                    "The argument to $each in %s must be an array but it was of type %s",
-                    operator, Values.typeName(value));
+            throw (operator.equals("$push") ? BAD_VALUE : TYPE_MISMATCH)
+                    .because(
+                            "The argument to $each in %s must be an array but it was of type %s",
+                            operator, Values.typeName(value));
         }
         return value.asArray().getValues();
     }
@@ -148,6 +154,9 @@ final class ModifierParser {
             return new Modifier.Push(List.of(argument), OptionalLong.empty(), OptionalLong.empty(), Optional.empty());
         }
         BsonDocument document = argument.asDocument();
+        if (document.keySet().size() < document.size()) {
+            throw BAD_VALUE.because("A clause of $push may be given only once: %s", Values.show(document));
+        }
         for (String clause : document.keySet()) {
             if (!PUSH_CLAUSES.contains(clause)) {
                 throw BAD_VALUE.because("Unrecognized clause in $push: %s", clause);
@@ -174,24 +183,30 @@ final class ModifierParser {
 
     private static Modifier.Ordering ordering(BsonValue sort) {
         if (Values.isNumber(sort) && Math.abs(Values.toDouble(sort)) == 1) {
-            return new Modifier.Ordering(true, Values.toDouble(sort) < 0, SortPattern.NATURAL);
+            return new Modifier.Ordering(Values.toDouble(sort) < 0, List.of());
         }
         if (sort.isDocument() && !sort.asDocument().isEmpty()) {
-            return new Modifier.Ordering(false, false, SortPattern.parse(RawDocument.of(sort.asDocument())));
+            List<SortPattern.Part> fields = new ArrayList<>();
+            sort.asDocument().forEach((name, direction) -> {
+                FieldPath path = FieldPath.of(name);
+                if (path.hasEmptyPart() || !Values.isNumber(direction) || Math.abs(Values.toDouble(direction)) != 1) {
+                    throw BAD_VALUE.because("The $sort field '%s' must be a path with a value of either 1 or -1", name);
+                }
+                fields.add(new SortPattern.Part(path, Values.toDouble(direction) < 0));
+            });
+            return new Modifier.Ordering(false, fields);
         }
         throw BAD_VALUE.because(
                 "The $sort is invalid: use 1/-1 to sort the whole element, or {field:1/-1} to sort embedded fields");
     }
 
     private static Modifier pull(BsonValue condition) {
-        FieldPath array = FieldPath.of(ELEMENT);
-        if (condition.isRegularExpression()) {
-            ValueTest elements = new ValueTest.ElementIs(ValueTestParser.fieldValue(condition));
-            return new Modifier.PullMatching(new Filter.Field(array, elements));
+        if (condition.isDocument()
+                && ValueTestParser.anyElement(condition.asDocument()) instanceof ValueTest.ElementMatches(var filter)) {
+            return new Modifier.PullMatching(filter, true);
         }
-        if (condition.isDocument()) {
-            ValueTest elements = ValueTestParser.anyElement(condition.asDocument());
-            return new Modifier.PullMatching(new Filter.Field(array, elements));
+        if (condition.isDocument() || condition.isRegularExpression()) {
+            return new Modifier.PullMatching(FilterParser.parse(new BsonDocument(ELEMENT, condition)), false);
         }
         return new Modifier.PullValue(condition);
     }

@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
@@ -19,6 +20,7 @@ import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
+import org.bson.BsonNull;
 import org.bson.BsonValue;
 
 /** Carries out modifiers at places of one document. */
@@ -53,9 +55,15 @@ final class Modifying {
             }
             case Modifier.PullValue(var value) ->
                 pull("$pull", place, root, each -> context.collation().equal(each, value));
-            case Modifier.PullMatching(var filter) -> {
+            case Modifier.PullMatching(var filter, var onFields) -> {
                 DocumentTest test = FilterCompiler.compile(filter, context);
-                pull("$pull", place, root, each -> test.test(alone(each)));
+                pull(
+                        "$pull",
+                        place,
+                        root,
+                        each -> onFields
+                                ? each.isDocument() && test.test(RawDocument.of(each.asDocument()))
+                                : test.test(alone(each)));
             }
             case Modifier.PullAll(var values) ->
                 pull(
@@ -79,18 +87,14 @@ final class Modifying {
     }
 
     private static RawDocument alone(BsonValue element) {
-        return new RawBuilder()
-                .openArray(ModifierParser.ELEMENT)
-                .put("0", element)
-                .close()
-                .build();
+        return new RawBuilder().put(ModifierParser.ELEMENT, element).build();
     }
 
     private static void calculate(String operator, Place place, BsonValue operand) {
         BsonValue now = place.get();
         boolean adds = operator.equals("$inc");
         if (Values.isMissing(now)) {
-            place.set(adds ? operand : Arithmetic.zeroLike(operand));
+            place.set(adds ? operand : Arithmetic.multiply(operand, new BsonInt32(0)));
             return;
         }
         if (!Values.isNumber(now)) {
@@ -105,7 +109,11 @@ final class Modifying {
                             + " into 64 bits",
                     operator, Values.show(now), place.path());
         }
-        place.set(result);
+        if (result.getBsonType() != now.getBsonType()
+                || Double.isNaN(Values.toDouble(result))
+                || !ValueOrder.equal(result, now)) {
+            place.set(result);
+        }
     }
 
     private void extreme(Place place, BsonValue value, boolean greatest) {
@@ -117,14 +125,16 @@ final class Modifying {
     }
 
     private static void rename(Place from, Place to) {
-        if (from.crossesArray()) {
-            throw BAD_VALUE.because(
-                    "The source field cannot be an array element, '%s' has an array on its way", from.path());
-        }
+        from.checkViable();
         BsonValue value = from.get();
         if (Values.isMissing(value)) {
             return;
         }
+        if (from.crossesArray()) {
+            throw BAD_VALUE.because(
+                    "The source field cannot be an array element, '%s' has an array on its way", from.path());
+        }
+
         if (to.crossesArray()) {
             throw BAD_VALUE.because(
                     "The destination field cannot be an array element, '%s' has an array on its way", to.path());
@@ -137,6 +147,7 @@ final class Modifying {
     private static BsonArray array(String operator, Place place, BsonDocument root) {
         BsonValue now = place.get();
         if (Values.isMissing(now)) {
+            place.checkViable();
             return null;
         }
         if (!now.isArray()) {
@@ -169,28 +180,26 @@ final class Modifying {
         push.sort().ifPresent(ordering -> sort(array, ordering));
         if (push.slice().isPresent()) {
             long slice = push.slice().getAsLong();
-            if (slice < 0) {
-                while (array.size() > -slice) {
-                    array.remove(0);
-                }
-            } else {
-                while (array.size() > slice) {
-                    array.remove(array.size() - 1);
-                }
-            }
+            int size = array.size();
+            int kept = Math.abs(Math.clamp(slice, -size, size));
+            (slice < 0 ? array.subList(0, size - kept) : array.subList(kept, size)).clear();
         }
     }
 
     private void sort(BsonArray array, Modifier.Ordering ordering) {
-        Comparator<BsonValue> order = ordering.whole()
-                ? ordering.descending()
-                        ? context.collation().order().reversed()
-                        : context.collation().order()
-                : Comparator.comparing(element -> ordering.fields()
-                        .keyOf(
-                                element.isDocument() ? RawDocument.of(element.asDocument()) : RawDocument.EMPTY,
-                                context.collation()));
-        array.sort(order);
+        Comparator<BsonValue> values = context.collation().order();
+        array.sort(ordering.fields().stream()
+                .map(field -> Comparator.comparing(
+                        (BsonValue element) -> sortValue(element, field.path()),
+                        field.descending() ? values.reversed() : values))
+                .reduce(Comparator::thenComparing)
+                .orElse(ordering.descending() ? values.reversed() : values));
+    }
+
+    /** Unlike the sort of a query, this compares an array as a whole. */
+    private static BsonValue sortValue(BsonValue element, FieldPath path) {
+        BsonValue value = element.isDocument() ? new Place(element.asDocument(), path).get() : Values.MISSING;
+        return Values.isMissing(value) ? BsonNull.VALUE : value;
     }
 
     private void addToSet(Place place, List<BsonValue> values, BsonDocument root) {

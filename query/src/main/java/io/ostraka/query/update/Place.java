@@ -41,7 +41,7 @@ final class Place {
             return here.asDocument().get(path.part(part));
         }
         if (here.isArray()) {
-            int index = path.index(part);
+            int index = position(path, part);
             return index >= 0 && index < here.asArray().size() ? here.asArray().get(index) : null;
         }
         return null;
@@ -66,7 +66,7 @@ final class Place {
             here.asDocument().put(path.part(part), value);
             return;
         }
-        int index = path.index(part);
+        int index = position(path, part);
         if (!here.isArray() || index < 0) {
             throw PATH_NOT_VIABLE.because(
                     "Cannot create field '%s' in element {%s: %s}",
@@ -92,7 +92,7 @@ final class Place {
         if (here != null && here.isDocument()) {
             here.asDocument().remove(path.last());
         } else if (here != null && here.isArray() && step(here, last) != null) {
-            here.asArray().set(path.index(last), BsonNull.VALUE);
+            here.asArray().set(position(path, last), BsonNull.VALUE);
         }
     }
 
@@ -106,5 +106,26 @@ final class Place {
             here = step(here, i);
         }
         return false;
+    }
+
+    /** Rejects a path that leads into a scalar, or into an array by something other than a position. */
+    void checkViable() {
+        BsonValue here = root;
+        for (int i = 0; i < path.length() && here != null; i++) {
+            if (!here.isDocument() && !(here.isArray() && position(path, i) >= 0)) {
+                throw PATH_NOT_VIABLE.because(
+                        "Cannot use the part (%s) of (%s) to traverse the element ({%s: %s})",
+                        path.part(i), path, path.part(i - 1), Values.show(here));
+            }
+            here = step(here, i);
+        }
+    }
+
+    /** The part as an array position, or -1. Unlike filters, updates allow leading zeros. */
+    static int position(FieldPath path, int part) {
+        if (path.index(part) >= 0 || !path.part(part).matches("\\d{1,18}")) {
+            return path.index(part);
+        }
+        return (int) Math.min(Integer.MAX_VALUE, Long.parseLong(path.part(part)));
     }
 }

@@ -49,6 +49,11 @@ public sealed interface Update {
             return path;
         }
 
+        /** The path that is written, which for {@code $rename} is the destination. */
+        FieldPath target() {
+            return modifier instanceof Modifier.Rename(var to) ? FieldPath.of(to) : path;
+        }
+
         Modifier modifier() {
             return modifier;
         }

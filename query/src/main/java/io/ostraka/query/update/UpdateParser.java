@@ -2,12 +2,12 @@ package io.ostraka.query.update;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.CONFLICTING_UPDATE_OPERATORS;
-import static io.ostraka.core.error.ErrorCode.DOLLAR_PREFIXED_FIELD_NAME;
 import static io.ostraka.core.error.ErrorCode.EMPTY_FIELD_NAME;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
@@ -83,7 +83,7 @@ public final class UpdateParser {
                 changes.add(new Update.Change(operator, path, reader.read(name, value)));
             });
         });
-        changes.sort((one, other) -> comparePaths(one.path(), other.path()));
+        changes.sort((one, other) -> comparePaths(one.target(), other.target()));
         refuseConflicts(changes);
         refuseUnused(changes, filters);
         return new Update.Operators(changes, filters);
@@ -103,15 +103,6 @@ public final class UpdateParser {
         if (!arrayFilters.isEmpty()) {
             throw FAILED_TO_PARSE.because("arrayFilters may not be specified for replacement-style updates");
         }
-        RawCursor cursor = update.cursor();
-        while (cursor.next()) {
-            if (cursor.name().startsWith("$")) {
-                throw DOLLAR_PREFIXED_FIELD_NAME.because(
-                        "The dollar ($) prefixed field '%s' is not allowed in the context of an update's replacement"
-                                + " document. Consider using an aggregation pipeline with $replaceWith.",
-                        cursor.name());
-            }
-        }
         return new Update.Replacement(update);
     }
 
@@ -121,6 +112,7 @@ public final class UpdateParser {
             throw EMPTY_FIELD_NAME.because(
                     "The update path '%s' contains an empty field name, which is not allowed.", name);
         }
+        int matchedPositions = 0;
         for (int i = 0; i < path.length(); i++) {
             String part = path.part(i);
             boolean positional = UpdatePath.isPositional(part);
@@ -128,10 +120,8 @@ public final class UpdateParser {
                 throw BAD_VALUE.because(
                         "Cannot have array filter identifier or positional operator at the start of path '%s'", name);
             }
-            boolean reference = i > 0 && FieldPath.isReferencePart(part);
-            if (part.startsWith("$") && !positional && !reference) {
-                throw DOLLAR_PREFIXED_FIELD_NAME.because(
-                        "The dollar ($) prefixed field '%s' in '%s' is not valid for storage.", part, name);
+            if (part.equals("$") && ++matchedPositions > 1) {
+                throw BAD_VALUE.because("Too many positional (i.e. '$') elements found in path '%s'", name);
             }
             if (positional && operator.equals("$rename")) {
                 throw BAD_VALUE.because("The source field for $rename may not be dynamic: %s", name);
@@ -144,10 +134,10 @@ public final class UpdateParser {
     static int comparePaths(FieldPath one, FieldPath other) {
         int common = Math.min(one.length(), other.length());
         for (int i = 0; i < common; i++) {
-            boolean numbers = one.index(i) >= 0 && other.index(i) >= 0;
-            int order = numbers
-                    ? Integer.compare(one.index(i), other.index(i))
-                    : one.part(i).compareTo(other.part(i));
+            // Positions sort as one block where "0" would, which keeps the order transitive next to names such as "1a".
+            int order = ValueOrder.compareText(
+                    one.index(i) < 0 ? one.part(i) : "0", other.index(i) < 0 ? other.part(i) : "0");
+            order = order != 0 ? order : Integer.compare(one.index(i), other.index(i));
             if (order != 0) {
                 return order;
             }
@@ -165,7 +155,7 @@ public final class UpdateParser {
         }
         paths.sort(UpdateParser::comparePaths);
         for (int i = 1; i < paths.size(); i++) {
-            if (paths.get(i - 1).isPrefixOf(paths.get(i))) {
+            if (conflict(paths.get(i - 1), paths.get(i))) {
                 throw CONFLICTING_UPDATE_OPERATORS.because(
                         "Updating the path '%s' would create a conflict at '%s'", paths.get(i), paths.get(i - 1));
             }
@@ -234,5 +224,15 @@ public final class UpdateParser {
                 throw FAILED_TO_PARSE.because("The array filter for identifier '%s' was not used in the update", name);
             }
         }
+    }
+
+    /** Whether one path leads to the other, or they address the same value both as an array and by field name. */
+    private static boolean conflict(FieldPath one, FieldPath other) {
+        for (int i = 0; i < Math.min(one.length(), other.length()); i++) {
+            if (!one.part(i).equals(other.part(i))) {
+                return one.part(i).startsWith("$[") != other.part(i).startsWith("$[");
+            }
+        }
+        return true;
     }
 }

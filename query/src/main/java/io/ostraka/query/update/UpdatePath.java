@@ -3,6 +3,7 @@ package io.ostraka.query.update;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.ArrayPosition;
 import io.ostraka.query.filter.DocumentTest;
@@ -10,8 +11,11 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
@@ -20,6 +24,8 @@ final class UpdatePath {
     private final Filter query;
     private final Map<String, DocumentTest> arrayFilters;
     private final RunContext context;
+    /** The plain paths that resolved paths lead through, even if they end at no element. */
+    private final Set<String> traversed = new HashSet<>();
 
     UpdatePath(Filter query, Map<String, DocumentTest> arrayFilters, RunContext context) {
         this.query = query;
@@ -32,22 +38,35 @@ final class UpdatePath {
     }
 
     /**
-     * The plain paths of one path.
+     * Resolves every path before any change is made, so that array filters see the original elements.
      *
-     * @param original the document before the update, on which the query matched
-     * @param current the document as it is now
+     * @param original the document on which the query matched
+     * @param decoded the fields of that document which the changes touch
+     * @return changes at plain paths, in the order to apply them
      */
-    List<FieldPath> resolve(FieldPath path, RawDocument original, BsonDocument current) {
+    List<Update.Change> resolve(List<Update.Change> changes, RawDocument original, BsonDocument decoded) {
         boolean plain = true;
-        for (int i = 0; i < path.length(); i++) {
-            plain &= !isPositional(path.part(i));
+        for (Update.Change change : changes) {
+            plain &= change.path().text().indexOf('$') < 0;
         }
         if (plain) {
-            return List.of(path);
+            return changes;
         }
-        List<FieldPath> found = new ArrayList<>();
-        resolve(path, 0, "", current, original, found);
-        return found;
+        List<Update.Change> resolved = new ArrayList<>();
+        for (Update.Change change : changes) {
+            List<FieldPath> found = new ArrayList<>();
+            resolve(change.path(), 0, "", decoded, original, found);
+            found.forEach(path -> resolved.add(new Update.Change(change.operator(), path, change.modifier())));
+        }
+        resolved.sort(Comparator.comparing(Update.Change::target, UpdateParser::comparePaths));
+        Set<String> written = new HashSet<>();
+        for (Update.Change change : resolved) {
+            String path = change.target().text();
+            if (!written.add(path) || traversed.contains(path)) {
+                throw ErrorCode.CONFLICTING_UPDATE_OPERATORS.because("Update created a conflict at '%s'", path);
+            }
+        }
+        return resolved;
     }
 
     private void resolve(
@@ -56,6 +75,7 @@ final class UpdatePath {
             found.add(FieldPath.of(before));
             return;
         }
+        traversed.add(before);
         String name = path.part(part);
         String prefix = before.isEmpty() ? "" : before + ".";
         if (!isPositional(name)) {
@@ -97,9 +117,9 @@ final class UpdatePath {
         if (here.isDocument()) {
             child = here.asDocument().get(path.part(part));
         } else if (here.isArray()
-                && path.index(part) >= 0
-                && path.index(part) < here.asArray().size()) {
-            child = here.asArray().get(path.index(part));
+                && Place.position(path, part) >= 0
+                && Place.position(path, part) < here.asArray().size()) {
+            child = here.asArray().get(Place.position(path, part));
         }
         return child == null ? Values.MISSING : child;
     }

@@ -10,6 +10,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.Filter;
@@ -17,6 +18,7 @@ import io.ostraka.query.filter.FilterBounds;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.value.Values;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -63,7 +65,7 @@ public final class Updater {
             case Update.Replacement(var replacement) -> replace(document, replacement);
             case Update.Operators operators -> change(document, operators, false);
             case Update.Stages(var stages) ->
-                withId(Pipeline.applyToOne(stages, document, context.run()), document.get("_id"));
+                idFirst(withId(Pipeline.applyToOne(stages, document, context.run()), document.get("_id")));
         };
         if (after.equals(document)) {
             return Optional.empty();
@@ -74,20 +76,28 @@ public final class Updater {
 
     /** The document an upsert inserts. */
     public RawDocument upsert() {
+        if (hasExpression(query)) {
+            throw ErrorCode.QUERY_FEATURE_NOT_ALLOWED.because(
+                    "$expr is not allowed in the query predicate for an upsert");
+        }
         BsonDocument base = new BsonDocument();
         Map<FieldPath, BsonValue> demanded = new LinkedHashMap<>();
         FilterBounds.demanded(query, (path, value) -> {
-            if (demanded.put(path, value) != null) {
+            if (update.isReplacement() && !path.first().equals("_id")) {
+                return;
+            }
+            if (update.isReplacement() && path.length() > 1) {
+                throw ErrorCode.NOT_EXACT_VALUE_FIELD.because(
+                        "field at '_id' must be exactly specified, field at sub-path '%s' found", path);
+            }
+            BsonValue earlier = demanded.put(path, value);
+            if (earlier != null && !ValueOrder.equal(earlier, value)) {
                 throw NOT_SINGLE_VALUE_FIELD.because(
                         "cannot infer query fields to set, path '%s' is matched twice", path);
             }
         });
         checkApart(demanded.keySet());
-        demanded.forEach((path, value) -> {
-            if (!update.isReplacement() || path.text().equals("_id")) {
-                putEquality(base, path, value);
-            }
-        });
+        demanded.forEach((path, value) -> putEquality(base, path, value));
         RawDocument start = RawDocument.of(base);
         RawDocument after = switch (update) {
             case Update.Replacement(var replacement) ->
@@ -103,6 +113,10 @@ public final class Updater {
         }
         if (after.find("_id") == null) {
             after = withId(after, new BsonObjectId(context.ids().get()));
+        }
+        if (after.find("_id").isArray()) {
+            throw NOT_SINGLE_VALUE_FIELD.because(
+                    "After applying the update to the document, the (immutable) field '_id' was found to be an array");
         }
         return checked(idFirst(after));
     }
@@ -126,6 +140,9 @@ public final class Updater {
     private static RawDocument replace(RawDocument document, RawDocument replacement) {
         RawCursor old = document.find("_id");
         RawCursor given = replacement.find("_id");
+        for (RawCursor field = replacement.cursor(); field.next(); ) {
+            checkTopLevelName(field.name());
+        }
         if (old == null) {
             return replacement;
         }
@@ -133,6 +150,7 @@ public final class Updater {
             return idFirst(replacement);
         }
         if (given != null) {
+            checkIdType(given);
             throw IMMUTABLE_FIELD.because(
                     "After applying the update, the (immutable) field '_id' was found to have been altered to _id: %s",
                     Values.show(given.value()));
@@ -173,12 +191,13 @@ public final class Updater {
     private RawDocument change(RawDocument document, Update.Operators operators, boolean insert) {
         Set<String> touched = touched(operators);
         BsonDocument changing = decoded(document, touched);
-        UpdatePath paths = new UpdatePath(query, arrayFilters, context.run());
+        UpdatePath paths = new UpdatePath(insert ? Filter.EVERYTHING : query, arrayFilters, context.run());
         Modifying modifying = new Modifying(context.run(), insert);
-        for (Update.Change change : operators.changes()) {
-            for (FieldPath path : paths.resolve(change.path(), document, changing)) {
-                modifying.apply(change.modifier(), new Place(changing, path), changing);
-            }
+        for (Update.Change change : paths.resolve(operators.changes(), document, changing)) {
+            modifying.apply(change.modifier(), new Place(changing, change.path()), changing);
+        }
+        if (!insert) {
+            changing.keySet().forEach(Updater::checkTopLevelName);
         }
         return merged(document, touched, changing);
     }
@@ -202,7 +221,7 @@ public final class Updater {
         while (element.next()) {
             String name = element.name();
             if (names.contains(name)) {
-                some.put(name, element.value());
+                some.putIfAbsent(name, element.value());
             }
         }
         return some;
@@ -214,7 +233,7 @@ public final class Updater {
         RawCursor element = document.cursor();
         while (element.next()) {
             String name = element.name();
-            if (!touched.contains(name)) {
+            if (!touched.remove(name)) {
                 builder.element(element);
                 continue;
             }
@@ -227,10 +246,20 @@ public final class Updater {
         return builder.build();
     }
 
-    private static void refuseOtherId(RawDocument before, RawDocument after) {
+    private void refuseOtherId(RawDocument before, RawDocument after) {
         RawCursor old = before.find("_id");
         RawCursor now = after.find("_id");
-        if (old != null && (now == null || ValueOrder.compare(old, now) != 0)) {
+        if (old != null
+                && (now == null
+                        || ValueOrder.compare(old, now) != 0
+                        || (update instanceof Update.Operators
+                                && !Arrays.equals(
+                                        old.array(),
+                                        old.elementOffset(),
+                                        old.elementOffset() + old.elementSize(),
+                                        now.array(),
+                                        now.elementOffset(),
+                                        now.elementOffset() + now.elementSize())))) {
             throw IMMUTABLE_FIELD.because(
                     "Performing an update on the path '_id' would modify the immutable field '_id'");
         }
@@ -240,11 +269,32 @@ public final class Updater {
         if (document.size() > DOCUMENT_BYTES_MAX) {
             throw UPDATED_TOO_LARGE.because("Resulting document after update is larger than %d", DOCUMENT_BYTES_MAX);
         }
-        RawCursor id = document.find("_id");
+        checkIdType(document.find("_id"));
+        BsonCheck.depth(document, BsonCheck.MAX_DEPTH);
+        return document;
+    }
+
+    private static void checkTopLevelName(String name) {
+        if (name.startsWith("$")) {
+            throw ErrorCode.DOLLAR_PREFIXED_FIELD_NAME.because(
+                    "The dollar ($) prefixed field '%s' is not allowed in the context of an update's replacement"
+                            + " document. Consider using an aggregation pipeline with $replaceWith.",
+                    name);
+        }
+    }
+
+    private static boolean hasExpression(Filter filter) {
+        return switch (filter) {
+            case Filter.And(var all) -> all.stream().anyMatch(Updater::hasExpression);
+            case Filter.Or(var any) -> any.stream().anyMatch(Updater::hasExpression);
+            case Filter.Nor(var none) -> none.stream().anyMatch(Updater::hasExpression);
+            default -> filter instanceof Filter.Expr;
+        };
+    }
+
+    private static void checkIdType(RawCursor id) {
         if (id != null && (id.isArray() || id.typeByte() == 0x0B || id.typeByte() == 0x06)) {
             throw INVALID_ID_FIELD.because("The '_id' value cannot be of type %s", Values.typeName(id.type()));
         }
-        BsonCheck.depth(document, BsonCheck.MAX_DEPTH);
-        return document;
     }
 }

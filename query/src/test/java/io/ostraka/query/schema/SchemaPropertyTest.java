@@ -83,8 +83,8 @@ class SchemaPropertyTest {
         Schema opposite = SchemaParser.parse(new BsonDocument("not", text));
         Filter filter = FilterParser.parse(new BsonDocument("$jsonSchema", text));
         for (RawDocument document : documents) {
-            boolean meets = SchemaTest.meets(schema, document);
-            assertThat(SchemaTest.meets(opposite, document)).isNotEqualTo(meets);
+            boolean meets = new SchemaTest(() -> {}).meets(schema, document);
+            assertThat(new SchemaTest(() -> {}).meets(opposite, document)).isNotEqualTo(meets);
             if (!meets) {
                 BsonDocument why = FilterFailure.of(filter, document, CONTEXT);
                 assertThat(why.getArray("schemaRulesNotSatisfied"))

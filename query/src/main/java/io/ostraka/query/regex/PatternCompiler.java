@@ -1,0 +1,206 @@
+package io.ostraka.query.regex;
+
+import com.ibm.icu.text.UnicodeSet;
+import io.ostraka.query.regex.Instruction.Op;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.NullMarked;
+
+/** Translates a syntax tree into instructions, last term first, so that each term knows its successor. Used once. */
+@NullMarked
+final class PatternCompiler {
+    private static final int MAX_TERMS = 200_000;
+    private static final int MAX_DEPTH = 1_000;
+
+    private final Map<Integer, Term> groups;
+    private final Map<String, Integer> names;
+    private final List<Instruction> code = new ArrayList<>();
+    private int registers;
+    private int terms;
+    private int depth;
+
+    PatternCompiler(Map<Integer, Term> groups, Map<String, Integer> names) {
+        this.groups = groups;
+        this.names = new HashMap<>(names);
+        groups.keySet().forEach(group -> this.names.put(group.toString(), group));
+        registers = Program.register(groups.size());
+    }
+
+    Program compile(Term whole) {
+        int start = emit(whole, add(Op.MATCH, 0, 0));
+        Map<Integer, Integer> subroutines = new HashMap<>();
+        for (int i = 0; i < code.size(); i++) {
+            Instruction call = code.get(i);
+            if (call.op() == Op.CALL) {
+                int entry = subroutines.computeIfAbsent(
+                        call.first(), group -> emit(Objects.requireNonNull(groups.get(group)), add(Op.RETURN, 0, 0)));
+                code.set(i, new Instruction(Op.CALL, call.next(), call.first(), entry));
+            }
+        }
+        return new Program(code.toArray(Instruction[]::new), start, groups.size(), registers);
+    }
+
+    /** Returns the index of the term's first instruction. */
+    private int emit(Term term, int next) {
+        enter();
+        int start = switch (term) {
+            case Term.Literal _ -> sequence(List.of(term), next);
+            case Term.AnyOf _ -> repeat(new Term.Repeat(term, 1, 1, true), next);
+            case Term.Sequence(var parts) -> sequence(parts, next);
+            case Term.Alternatives(var branches) -> firstOf(branches, branch -> emit(branch, next));
+            case Term.Capture(var group, var body) ->
+                add(
+                        Op.SAVE_POSITION,
+                        emit(body, add(Op.CAPTURE, next, Program.register(group))),
+                        Program.register(group) + 2);
+            case Term.Atomic(var body) -> {
+                int mark = registers++;
+                yield add(Op.MARK, emit(body, add(Op.CUT, next, mark)), mark);
+            }
+            case Term.Conditional(var condition, var yes, var no) -> {
+                int mark = registers++;
+                int matched = emit(condition, add(Op.CUT, emit(yes, next), mark));
+                yield add(Op.MARK, add(split(matched, emit(no, next), true)), mark);
+            }
+            case Term.Repeat repeat -> repeat(repeat, next);
+            case Term.Look look -> look(look, next);
+            case Term.WordBoundary(var word) -> add(new Instruction(Op.WORD_BOUNDARY, next, 0, 0, word));
+            case Term.Reference(var op, var name) -> add(op, next, group(name));
+            case Term.Simple(var op) -> add(op, next, 0);
+        };
+        depth--;
+        return start;
+    }
+
+    private void enter() {
+        if (++terms > MAX_TERMS || ++depth > MAX_DEPTH) {
+            throw Pattern.invalid("regular expression is too large");
+        }
+    }
+
+    private int group(String name) {
+        Integer number = names.get(name);
+        if (number == null) {
+            throw Pattern.invalid("reference to non-existent subpattern");
+        }
+        return number;
+    }
+
+    private int sequence(List<Term> parts, int next) {
+        int start = next;
+        for (int i = parts.size() - 1; i >= 0; ) {
+            StringBuilder literal = new StringBuilder();
+            for (; i >= 0 && parts.get(i) instanceof Term.Literal(var c); i--) {
+                literal.appendCodePoint(c);
+                terms++;
+            }
+            start = literal.isEmpty()
+                    ? emit(parts.get(i--), start)
+                    : add(new Instruction(
+                            Op.LITERAL,
+                            start,
+                            0,
+                            0,
+                            CodePoints.NONE,
+                            literal.reverse().toString().getBytes(StandardCharsets.UTF_8)));
+        }
+        return start;
+    }
+
+    private int firstOf(List<Term> branches, ToIntFunction<Term> emitter) {
+        int start = emitter.applyAsInt(branches.getLast());
+        for (int i = branches.size() - 2; i >= 0; i--) {
+            start = add(split(emitter.applyAsInt(branches.get(i)), start, true));
+        }
+        return start;
+    }
+
+    private int repeat(Term.Repeat repeat, int next) {
+        if (repeat.body() instanceof Term.Literal && repeat.min() == 1 && repeat.max() == Term.UNBOUNDED) {
+            // The first copy stays a literal, so that ^a+ has a prefix for index bounds.
+            return emit(
+                    repeat.body(), repeat(new Term.Repeat(repeat.body(), 0, Term.UNBOUNDED, repeat.greedy()), next));
+        }
+        Term body = repeat.body() instanceof Term.Literal(var c)
+                ? new Term.AnyOf(new CodePoints(new UnicodeSet(c, c)))
+                : repeat.body();
+        if (body instanceof Term.AnyOf(var set)) {
+            return add(new Instruction(repeat.greedy() ? Op.GREEDY : Op.LAZY, next, repeat.min(), repeat.max(), set));
+        }
+        int start = next;
+        int copies = repeat.min();
+        if (repeat.max() == Term.UNBOUNDED) {
+            int entered = registers++;
+            int loop = add(Op.FAIL, 0, 0); // Replaced once the body's address is known.
+            int iteration = add(
+                    Op.SAVE_POSITION, emit(body, add(new Instruction(Op.EXIT_IF_EMPTY, loop, entered, next))), entered);
+            code.set(loop, split(iteration, next, repeat.greedy()));
+            start = copies-- > 0 ? iteration : loop;
+        } else {
+            for (int i = repeat.min(); i < repeat.max(); i++) {
+                start = add(split(emit(body, start), next, repeat.greedy()));
+            }
+        }
+        for (int i = 0; i < copies; i++) {
+            start = emit(body, start);
+        }
+        return start;
+    }
+
+    private int look(Term.Look look, int next) {
+        int mark = registers++;
+        int position = registers++;
+        int exit = add(Op.CUT, add(Op.RESTORE_POSITION, next, position), mark);
+        List<Term> branches = look.body() instanceof Term.Alternatives(var all) ? all : List.of(look.body());
+        int start = firstOf(
+                branches,
+                branch -> look.behind() ? add(Op.STEP_BACK, emit(branch, exit), length(branch)) : emit(branch, exit));
+        return add(Op.SAVE_POSITION, add(Op.MARK, start, mark), position);
+    }
+
+    /** The number of characters that a term in a lookbehind matches. */
+    private int length(Term term) {
+        enter();
+        long length = switch (term) {
+            case Term.Literal _, Term.AnyOf _ -> 1;
+            case Term.Look _, Term.WordBoundary _ -> 0;
+            case Term.Simple(var op) -> op == Op.GRAPHEME ? -1 : 0;
+            case Term.Sequence(var parts) ->
+                parts.stream().mapToLong(this::length).sum();
+            case Term.Alternatives(var branches) -> commonLength(branches);
+            case Term.Conditional conditional -> commonLength(List.of(conditional.yes(), conditional.no()));
+            case Term.Capture capture -> length(capture.body());
+            case Term.Atomic(var body) -> length(body);
+            case Term.Repeat repeat -> repeat.min() == repeat.max() ? (long) repeat.min() * length(repeat.body()) : -1;
+            case Term.Reference _ -> -1;
+        };
+        if (length < 0 || length > Integer.MAX_VALUE) {
+            throw Pattern.invalid("lookbehind assertion is not fixed length");
+        }
+        depth--;
+        return (int) length;
+    }
+
+    private int commonLength(List<Term> branches) {
+        int[] lengths = branches.stream().mapToInt(this::length).distinct().toArray();
+        return lengths.length == 1 ? lengths[0] : -1;
+    }
+
+    private static Instruction split(int one, int other, boolean inOrder) {
+        return new Instruction(Op.SPLIT, inOrder ? one : other, 0, inOrder ? other : one);
+    }
+
+    private int add(Op op, int next, int operand) {
+        return add(new Instruction(op, next, operand, 0));
+    }
+
+    private int add(Instruction instruction) {
+        code.add(instruction);
+        return code.size() - 1;
+    }
+}
