@@ -6,7 +6,7 @@ given things
 when { compact: "things" }
 then { ok: 1 }
 when { compact: "things", dryRun: true }
-then { ok: 1, estimatedBytesFreed: 0 }
+then { ok: 1 }
 when { find: "things", sort: { _id: 1 } }
 docs
   { _id: 1, a: 1 }

@@ -64,6 +64,14 @@ public final class DataFolder implements AutoCloseable {
         }
     }
 
+    /** Whether another process has the directory open. */
+    public static boolean isLocked(Path path) throws IOException {
+        try (FileChannel file = FileChannel.open(path.resolve(LOCK), StandardOpenOption.WRITE);
+                FileLock held = file.tryLock()) {
+            return held == null;
+        }
+    }
+
     private static FileLock tryLock(Path path, FileChannel channel) throws IOException {
         FileLock lock;
         try {

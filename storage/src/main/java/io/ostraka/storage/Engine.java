@@ -180,6 +180,10 @@ public final class Engine implements AutoCloseable {
         }
     }
 
+    ValueReader values() {
+        return resources.values();
+    }
+
     IdleWalks idle() {
         return idle;
     }

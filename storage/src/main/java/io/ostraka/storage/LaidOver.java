@@ -29,6 +29,7 @@ final class LaidOver {
         return key;
     }
 
+    /** The overlay's value, or null when the iterator is on the current row. */
     byte[] value() {
         return value;
     }
@@ -126,7 +127,7 @@ final class LaidOver {
             return false;
         }
         key = iterator.key();
-        value = iterator.value();
+        value = null;
         return true;
     }
 }

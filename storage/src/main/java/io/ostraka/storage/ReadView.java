@@ -74,13 +74,17 @@ public final class ReadView implements AutoCloseable {
 
     /** The value in the database, whatever is laid over it, or null. */
     public byte[] stored(Family family, byte[] key) {
-        return base.read(family, key);
+        return values().read(buffer -> base.read(family, key, buffer));
     }
 
-    private synchronized byte[] read(Family family, byte[] key) {
+    ValueReader values() {
+        return engine.values();
+    }
+
+    private synchronized int read(Family family, byte[] key, byte[] buffer) {
         check();
         try {
-            return database.get(engine.handle(family), options, key);
+            return database.get(engine.handle(family), options, key, buffer);
         } catch (RocksDBException e) {
             throw new StorageFailure("a read failed", e);
         }

@@ -119,9 +119,15 @@ public final class Rows implements AutoCloseable {
     }
 
     /** The value of the row it stands on. */
-    public synchronized byte[] value() {
+    public byte[] value() {
+        return laid != null && laid.value() != null
+                ? laid.value()
+                : view.values().read(this::copyValue);
+    }
+
+    private synchronized int copyValue(byte[] buffer) {
         check();
-        return laid != null ? laid.value() : iterator.value();
+        return iterator.value(buffer);
     }
 
     /** @param forwards whether it came from a row, or a place, that is not below the range */

@@ -11,6 +11,7 @@ import org.rocksdb.WriteBufferManager;
 public final class StorageResources implements AutoCloseable {
     private final StorageLimits limits;
     private final LRUCache cache;
+    private final ValueReader values = new ValueReader();
     private final WriteBufferManager writeBuffers;
     private final BloomFilter filter;
 
@@ -29,6 +30,10 @@ public final class StorageResources implements AutoCloseable {
 
     public StorageLimits limits() {
         return limits;
+    }
+
+    ValueReader values() {
+        return values;
     }
 
     LRUCache cache() {

@@ -182,6 +182,11 @@ public final class MemoryBudget {
             }
         }
 
+        /** Whether this reservation holds memory while another of the same use waits. */
+        public boolean isContended() {
+            return bytes > 0 && waiting(use) > 0;
+        }
+
         /** Releases everything above {@code size} bytes. */
         public void shrinkTo(long size) {
             if (size < bytes) {

@@ -20,12 +20,13 @@ import io.ostraka.wire.command.Operation;
 /**
  * {@code compact}: writes the files of a collection and its indexes anew on this member, without what was deleted.
  *
- * <pre>{ compact: name, dryRun?, force?, freeSpaceTargetMB? }  →  { bytesFreed } or { estimatedBytesFreed }</pre>
+ * <pre>{ compact: name, dryRun?, force?, freeSpaceTargetMB? }  →  { bytesFreed } </pre>
  *
- * Reads and writes go on. How much a dry run would free is not known beforehand: it answers 0.
+ * Reads and writes go on. A dry run changes nothing and gives no estimate. A collection smaller than
+ * {@code freeSpaceTargetMB} cannot free that much and is skipped.
  */
 final class CompactCommand implements Command<CompactCommand.Request> {
-    record Request(Namespace namespace, boolean dryRun) {}
+    record Request(Namespace namespace, boolean dryRun, long targetMegabytes) {}
 
     private final Member member;
     private final Reading reading;
@@ -48,8 +49,11 @@ final class CompactCommand implements Command<CompactCommand.Request> {
     @Override
     public Request parse(Fields fields) {
         fields.bool("force", false);
-        fields.countLong("freeSpaceTargetMB");
-        return new Request(new Namespace(fields.database(), fields.collection()), fields.bool("dryRun", false));
+
+        return new Request(
+                new Namespace(fields.database(), fields.collection()),
+                fields.bool("dryRun", false),
+                fields.countLong("freeSpaceTargetMB").orElse(0));
     }
 
     @Override
@@ -60,16 +64,26 @@ final class CompactCommand implements Command<CompactCommand.Request> {
                     .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("collection does not exist: %s", request.namespace));
         }
         if (request.dryRun) {
-            return new RawBuilder().put("estimatedBytesFreed", 0L).build();
+            return new RawBuilder()
+                    .put("note", "RocksDB cannot estimate the space that a compaction would free")
+                    .build();
         }
-        long freed = compact(member.engine(), collection, operation);
+        long freed = compact(member.engine(), collection, request.targetMegabytes, operation);
         return new RawBuilder().put("bytesFreed", Math.max(0, freed)).build();
     }
 
     /** Writes a collection and its indexes anew, and answers how many bytes that has freed. */
-    static long compact(Engine engine, CollectionEntry collection, Operation operation) {
+    static long compact(Engine engine, CollectionEntry collection, long targetMegabytes, Operation operation) {
         operation.checkAlive();
         RecordStore records = new RecordStore(collection.ident());
+        long size = engine.estimatedBytes(Family.RECORDS, records.start(), records.end());
+        for (IndexEntry index : collection.indexes()) {
+            IndexStore entries = new IndexStore(index.ident());
+            size += engine.estimatedBytes(Family.INDEX, entries.start(), entries.end());
+        }
+        if (size >> 20 < targetMegabytes) {
+            return 0;
+        }
         long freed = compact(engine, Family.RECORDS, records.start(), records.end());
         for (IndexEntry index : collection.indexes()) {
             operation.checkAlive();

@@ -142,4 +142,9 @@ public final class DocumentCursor implements OpenCursor {
             throw new IllegalStateException(e);
         }
     }
+
+    @Override
+    public long bufferedBytes() {
+        return kept == null ? 0 : kept.size();
+    }
 }

@@ -67,15 +67,18 @@ final class UpkeepCommands {
                 }));
     }
 
-    private static boolean compaction(Fields fields) {
-        fields.countLong("freeSpaceTargetMB");
-        fields.bool("runOnce", false);
-        return fields.own().isBoolean() && fields.own().asBoolean().getValue();
+    private record Compaction(boolean enable, boolean runOnce, long targetMegabytes) {}
+
+    private static Compaction compaction(Fields fields) {
+        return new Compaction(
+                fields.bool("autoCompact", false),
+                fields.bool("runOnce", false),
+                fields.countLong("freeSpaceTargetMB").orElse(0));
     }
 
-    private BsonDocument compact(boolean on) {
+    private BsonDocument compact(Compaction request) {
         Operation running = compacting.get();
-        if (!on) {
+        if (!request.enable()) {
             if (running != null) {
                 running.kill(ErrorCode.INTERRUPTED.because("autoCompact was switched off"));
             }
@@ -91,7 +94,8 @@ final class UpkeepCommands {
                 long freed = 0;
                 for (CollectionEntry collection : member.views().catalog().all()) {
                     if (!collection.isView()) {
-                        freed += CompactCommand.compact(member.engine(), collection, operation);
+                        freed += CompactCommand.compact(
+                                member.engine(), collection, request.targetMegabytes(), operation);
                     }
                 }
                 LOG.info("autoCompact has freed {} bytes", freed);
@@ -101,7 +105,11 @@ final class UpkeepCommands {
                 compacting.set(null);
             }
         });
-        return new BsonDocument();
+        return request.runOnce()
+                ? new BsonDocument()
+                : new BsonDocument(
+                        "note",
+                        new BsonString("After this pass, RocksDB's background compaction continues to reclaim space"));
     }
 
     private BsonDocument locks() {

@@ -20,7 +20,9 @@ import java.util.List;
  *
  * <pre>{ validate: name }  →  { ns, nrecords, nIndexes, keysPerIndex, indexDetails, valid, errors, warnings, … }</pre>
  */
-final class ValidateCommand implements Command<Namespace> {
+final class ValidateCommand implements Command<ValidateCommand.Request> {
+    record Request(Namespace namespace, boolean checkBson) {}
+
     private final Member member;
     private final Reading reading;
 
@@ -40,43 +42,49 @@ final class ValidateCommand implements Command<Namespace> {
     }
 
     @Override
-    public Namespace parse(Fields fields) {
-        fields.bool("full", false);
+    public Request parse(Fields fields) {
+        boolean full = fields.bool("full", false);
         fields.bool("background", false);
         fields.bool("scandata", false); // of servers long gone; PyMongo still sends it
-        fields.bool("checkBSONConformance", false);
+
         fields.bool("metadata", false);
-        return new Namespace(fields.database(), fields.collection());
+        return new Request(
+                new Namespace(fields.database(), fields.collection()), fields.bool("checkBSONConformance", full));
     }
 
     @Override
-    public RawDocument run(Namespace namespace, Operation operation) {
+    public RawDocument run(Request request, Operation operation) {
+        Namespace namespace = request.namespace();
         try (Reading.Opened opened = reading.open(operation, namespace)) {
             CollectionEntry entry = opened.collection()
                     .orElseThrow(() ->
                             NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist to validate.", namespace));
-            Validation found =
-                    new Validation(opened.view(), entry, member.parts().indexer(), operation).run();
+            DocumentCompliance compliance =
+                    new DocumentCompliance(entry, member.context(operation::checkAlive), request.checkBson());
+            Validation found = new Validation(
+                            opened.view(), entry, member.parts().indexer(), operation)
+                    .inspecting(compliance)
+                    .run();
             RawBuilder reply = new RawBuilder()
                     .put("ns", namespace.toString())
                     .put("uuid", entry.uuidValue())
-                    .put("nInvalidDocuments", 0)
-                    .put("nNonCompliantDocuments", 0)
+                    .put("nInvalidDocuments", Math.clamp(found.malformed(), 0, Integer.MAX_VALUE))
+                    .put("nNonCompliantDocuments", Math.clamp(compliance.count(), 0, Integer.MAX_VALUE))
                     .put("nrecords", found.records())
                     .put("nIndexes", entry.indexes().size())
                     .openDocument("keysPerIndex");
             for (IndexEntry index : entry.indexes()) {
-                if (index.isReady()) {
+                if (found.keysPerIndex().containsKey(index.name())) {
                     reply.put(index.name(), found.keysPerIndex().get(index.name()));
                 }
             }
             reply.close().openDocument("indexDetails");
             for (IndexEntry index : entry.indexes()) {
-                boolean valid = found.errors().stream().noneMatch(error -> error.contains("index " + index.name()));
+                boolean valid = found.isValid(index);
                 reply.openDocument(index.name()).put("valid", valid).close();
             }
             reply.close().put("valid", found.isValid()).put("repaired", false);
-            strings(reply, "warnings", List.of());
+            strings(reply, "warnings", compliance.warnings());
             strings(reply, "errors", found.errors());
             return reply.put("missingIndexEntriesCount", found.missing())
                     .put("extraIndexEntriesCount", found.extra())

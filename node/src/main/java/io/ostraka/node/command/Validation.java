@@ -1,12 +1,15 @@
 package io.ostraka.node.command;
 
+import io.ostraka.core.bson.BsonCheck;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.change.DocumentSum;
+import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.Indexer;
 import io.ostraka.query.index.IndexKeys;
@@ -14,20 +17,33 @@ import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.StorageFailure;
 import io.ostraka.wire.command.Operation;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
 
 /** Compares a collection's indexes and counters with its records, in one View. One thread, used once. */
 public final class Validation {
+    private static final int MAX_ERRORS = 100;
+    private static final int MAX_ERROR_LENGTH = 2_000;
+
     private final View view;
     private final CollectionEntry collection;
     private final Indexer indexer;
     private final Operation operation;
     private final List<String> errors = new ArrayList<>();
     private final Map<String, Long> keysPerIndex = new HashMap<>();
+    private Consumer<RawDocument> inspection = _ -> {};
+    private final Set<String> invalidIndexes = new HashSet<>();
+    private long malformed;
     private long records;
     private long missing;
     private long extra;
@@ -41,6 +57,21 @@ public final class Validation {
 
     /** Looks at everything. What was found is in the other methods afterwards. */
     public Validation run() {
+        try {
+            scan();
+        } catch (StorageFailure e) {
+            errors.addFirst("Storage is damaged: " + e.getMessage());
+        }
+        return this;
+    }
+
+    /** Also passes each well-formed document to a check of the caller. */
+    public Validation inspecting(Consumer<RawDocument> check) {
+        inspection = check;
+        return this;
+    }
+
+    private void scan() {
         Map<String, Long> expected = new HashMap<>();
         DocumentSum all = DocumentSum.NONE;
         DocumentSum unowned = DocumentSum.NONE;
@@ -48,8 +79,17 @@ public final class Validation {
             for (boolean on = rows.first(); on; on = rows.next()) {
                 operation.checkAlive();
                 RecordId id = RecordStore.recordId(rows.key());
-                RawDocument document = RawDocument.of(rows.value());
+                byte[] bytes = rows.value();
                 records++;
+                try {
+                    int unused = BsonCheck.document(bytes, 0, bytes.length);
+                } catch (CommandException e) {
+                    malformed++;
+                    report("Record " + id + " is not valid BSON: " + e.getMessage());
+                    continue;
+                }
+                RawDocument document = RawDocument.of(bytes);
+                inspection.accept(document);
                 DocumentSum one = DocumentSum.of(document);
                 all = all.plus(one);
                 if (!View.owns(collection, document)) {
@@ -70,9 +110,8 @@ public final class Validation {
         Totals found = new Totals(all, unowned);
         Totals kept = view.totals(collection);
         if (!found.equals(kept)) {
-            errors.add("the counters say " + kept + ", the records " + found);
+            report("the counters say " + kept + ", the records " + found);
         }
-        return this;
     }
 
     private long keysOf(IndexEntry index, RecordId id, RawDocument document) {
@@ -81,27 +120,75 @@ public final class Validation {
         for (KeyString key : keys.keys()) {
             if (view.store().get(Family.INDEX, store.key(key.bytes(), id)) == null) {
                 missing++;
-                errors.add("record " + id + " has no entry in the index " + index.name());
+                report(index, "record " + id + " has no entry in the index " + index.name());
             }
         }
         if ((keys.multikey() & ~index.multikey()) != 0) {
-            errors.add("record " + id + " has an array the index " + index.name() + " does not know of");
+            report(index, "record " + id + " has an array the index " + index.name() + " does not know of");
         }
         return keys.keys().size();
     }
 
     private void compare(IndexEntry index, long expected) {
         long found = 0;
+        byte[] previous = null;
         try (Rows rows = view.entries(index)) {
             for (boolean on = rows.first(); on; on = rows.next()) {
                 found++;
+                operation.checkAlive();
+                if (index.isUnique()
+                        && (!index.definition().isId() || Lookup.isUnique(collection))
+                        && isOwned(rows.key())) {
+                    byte[] key = IndexStore.keyString(rows.key());
+                    if (previous != null && Arrays.equals(key, IndexStore.keyString(previous))) {
+                        report(
+                                index,
+                                "Unique index " + index.name() + " has a duplicate key in records "
+                                        + IndexStore.recordId(previous) + " and " + IndexStore.recordId(rows.key())
+                                        + ": "
+                                        + new BsonDocument(
+                                                        "key",
+                                                        new BsonArray(new KeyString(key, rows.value())
+                                                                .decode(index.definition()
+                                                                        .descending())))
+                                                .toJson());
+                    }
+                    previous = rows.key();
+                }
             }
         }
         keysPerIndex.put(index.name(), found);
         if (found > expected) {
             extra += found - expected;
-            errors.add("the index " + index.name() + " has " + found + " entries for " + expected + " keys");
+            report(index, "the index " + index.name() + " has " + found + " entries for " + expected + " keys");
         }
+    }
+
+    private boolean isOwned(byte[] entry) {
+        return collection.ownership().isEmpty()
+                || view.document(collection, IndexStore.recordId(entry))
+                        .filter(document -> View.owns(collection, document))
+                        .isPresent();
+    }
+
+    private void report(IndexEntry index, String error) {
+        invalidIndexes.add(index.name());
+        report(error);
+    }
+
+    private void report(String error) {
+        if (errors.size() < MAX_ERRORS) {
+            errors.add(error.substring(0, Math.min(error.length(), MAX_ERROR_LENGTH)));
+        }
+    }
+
+    /** The number of records that are not valid BSON. */
+    public long malformed() {
+        return malformed;
+    }
+
+    public boolean isValid(IndexEntry index) {
+        return !invalidIndexes.contains(index.name());
     }
 
     public boolean isValid() {

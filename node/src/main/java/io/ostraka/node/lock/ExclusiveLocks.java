@@ -91,10 +91,12 @@ final class ExclusiveLocks {
         }
         boolean granted = false;
         try {
-            Object ignored = operation.await(
-                    CompletableFuture.anyOf(waiter.granted, over, unless),
-                    LockTables.LONGEST_WAIT_NANOS,
-                    LockTables::tooLong);
+            Object ignored = operation
+                    .examined()
+                    .waitForLock(() -> operation.await(
+                            CompletableFuture.anyOf(waiter.granted, over, unless),
+                            LockTables.LONGEST_WAIT_NANOS,
+                            LockTables::tooLong));
             // Who did that something else did it before he let go: so it counts also where both are done.
             granted = waiter.granted.isDone() && !unless.isDone();
             if (!granted && !unless.isDone()) {

@@ -138,7 +138,7 @@ public final class LockTables {
                 if (over.isDone()) {
                     throw over();
                 }
-                operation.await(released);
+                operation.examined().waitForLock(() -> operation.await(released));
             } finally {
                 drainers.remove(released);
             }
@@ -151,7 +151,9 @@ public final class LockTables {
      * @throws CommandException 24 after the longest wait for a lock, 11602 when the leadership has ended
      */
     public void await(CompletableFuture<Void> letGo, Operation operation) {
-        Void unused = operation.await(letGo.copy(), LONGEST_WAIT_NANOS, LockTables::tooLong);
+        Void unused = operation
+                .examined()
+                .waitForLock(() -> operation.await(letGo.copy(), LONGEST_WAIT_NANOS, LockTables::tooLong));
         if (over.isDone()) {
             throw over();
         }

@@ -34,7 +34,10 @@ final class SharedLock {
         return acquire(
                 wantExclusive,
                 over,
-                future -> operation.await(future, LockTables.LONGEST_WAIT_NANOS, LockTables::tooLong));
+                future -> operation
+                        .examined()
+                        .waitForLock(
+                                () -> operation.await(future, LockTables.LONGEST_WAIT_NANOS, LockTables::tooLong)));
     }
 
     /** The same, at most so long. */
@@ -42,13 +45,15 @@ final class SharedLock {
         return acquire(
                 wantExclusive,
                 over,
-                future -> operation.await(
-                        future,
-                        nanosAtMost,
-                        () -> LOCK_TIMEOUT.because(
-                                "Unable to acquire the collection's lock within %d ms: another"
-                                        + " operation creates, drops or changes it",
-                                nanosAtMost / 1_000_000)));
+                future -> operation
+                        .examined()
+                        .waitForLock(() -> operation.await(
+                                future,
+                                nanosAtMost,
+                                () -> LOCK_TIMEOUT.because(
+                                        "Unable to acquire the collection's lock within %d ms: another"
+                                                + " operation creates, drops or changes it",
+                                        nanosAtMost / 1_000_000))));
     }
 
     private boolean acquire(

@@ -9,6 +9,7 @@ import io.ostraka.replication.raft.RaftTransport;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.message.ClusterProtocol;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
 final class MemberCalls implements RaftTransport {
     private static final Logger LOG = LoggerFactory.getLogger(MemberCalls.class);
 
-    static final String RAFT = "_ostrakaRaft";
+    static final String RAFT = ClusterProtocol.RAFT;
     static final String JOIN = "_ostrakaJoin";
     static final String PROMISE = "_ostrakaPromise";
     static final String NOOP = "_ostrakaNoop";

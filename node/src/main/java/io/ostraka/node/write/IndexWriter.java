@@ -90,7 +90,7 @@ public final class IndexWriter {
                 build(namespace, ident, operation);
             }
             finish(namespace, building, operation);
-        } catch (RuntimeException failed) {
+        } catch (RuntimeException | OutOfMemoryError failed) {
             abandon(namespace, building, term, failed);
             throw failed;
         }
@@ -206,7 +206,7 @@ public final class IndexWriter {
                     try {
                         build(entry.namespace(), index.ident(), operation);
                         finish(entry.namespace(), List.of(index.ident()), operation);
-                    } catch (io.ostraka.core.error.CommandException failed) {
+                    } catch (io.ostraka.core.error.CommandException | OutOfMemoryError failed) {
                         abandon(entry.namespace(), List.of(index.ident()), term, failed);
                     }
                 }
@@ -265,10 +265,12 @@ public final class IndexWriter {
         try (View view = parts.views().open();
                 Rows rows = view.records(entry)) {
             boolean on = after == null ? rows.first() : rows.seek(new RecordStore(entry.ident()).key(after));
-            while (on && page.size() < WriteLimits.BACKGROUND_DOCUMENTS) {
+            long bytes = 0;
+            while (on && page.size() < WriteLimits.BACKGROUND_DOCUMENTS && bytes < WriteLimits.PROPOSAL_BYTES) {
                 RecordId id = RecordStore.recordId(rows.key());
                 if (!id.equals(after)) {
                     page.put(id, RawDocument.of(rows.value()));
+                    bytes += page.get(id).size();
                 }
                 on = rows.next();
             }
@@ -327,7 +329,7 @@ public final class IndexWriter {
      * Takes half-built indexes away, not as a part of the operation: that may be what was killed. Where that cannot be done
      * now, or the leadership is over, the next leader goes on with them.
      */
-    private void abandon(Namespace namespace, List<Integer> idents, Term term, RuntimeException because) {
+    private void abandon(Namespace namespace, List<Integer> idents, Term term, Throwable because) {
         if (idents.isEmpty()) {
             return;
         }

@@ -2,7 +2,10 @@ package io.ostraka.node.write;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.lock.LockSet;
@@ -46,6 +49,7 @@ final class Transaction {
     private final Set<Namespace> created = new HashSet<>();
     private final Set<Touched> touched = new HashSet<>();
     private final Set<UUID> collections = new HashSet<>();
+    private final MemoryBudget.Reservation memory = MemoryBudget.HEAP.open(MemoryBudget.Use.RETAINED);
     private View view;
     private int laid;
     private boolean failed;
@@ -98,6 +102,7 @@ final class Transaction {
 
     void become(State next) {
         state = next;
+        memory.close();
     }
 
     /** Whether its client has aborted it. */
@@ -166,12 +171,23 @@ final class Transaction {
             view = view.with(catalog);
         }
         WriteLimits.checkTransaction(changes.bytes());
+        reserve(changes.bytes());
+    }
+
+    /** Changes are held twice: for the commit, and in the overlay that the transaction reads. */
+    private synchronized void reserve(long bytes) {
+        if (state == State.IN_PROGRESS
+                && bytes > RequestMemory.EXEMPT_BYTES
+                && !memory.growTo(2 * bytes, Clock.SYSTEM, 0, () -> {})) {
+            throw RequestMemory.exhausted("hold a transaction", bytes).labelled("TransientTransactionError");
+        }
     }
 
     /** Its statements are over, and its locks stay until somebody decides. */
     synchronized void prepare() {
         state = State.PREPARED;
         view.close();
+        memory.close();
     }
 
     /** It could not be prepared: lets go of everything. */
@@ -186,6 +202,7 @@ final class Transaction {
             byClient = asked;
             state = State.ABORTED;
             view.close();
+            memory.close();
             locks.close();
         }
     }

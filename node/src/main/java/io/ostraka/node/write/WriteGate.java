@@ -31,7 +31,7 @@ public final class WriteGate {
                 }
                 opened = open.copy();
             }
-            boolean unused = operation.waitFor(opened, LOOKS_NANOS);
+            boolean unused = operation.examined().waitForLock(() -> operation.waitFor(opened, LOOKS_NANOS));
         }
     }
 
@@ -64,11 +64,13 @@ public final class WriteGate {
         }
         boolean locked = false;
         try {
-            Void unused = operation.await(
-                    emptied,
-                    nanosAtMost,
-                    () -> LOCK_TIMEOUT.because(
-                            "Fsync lock timed out: writes that began before have not ended; try again"));
+            Void unused = operation
+                    .examined()
+                    .waitForLock(() -> operation.await(
+                            emptied,
+                            nanosAtMost,
+                            () -> LOCK_TIMEOUT.because(
+                                    "Fsync lock timed out: writes that began before have not ended; try again")));
             locked = true;
             return count;
         } finally {

@@ -8,6 +8,7 @@ import io.ostraka.wire.cursor.OpenCursor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
@@ -208,5 +209,14 @@ public final class MergedCursor implements OpenCursor {
                 threads.aside("closing a cursor on " + cursor.shard(), () -> cursor.close(clock));
             }
         }
+    }
+
+    @Override
+    public long bufferedBytes() {
+        return cursors.stream()
+                .map(ShardCursor::peek)
+                .filter(Objects::nonNull)
+                .mapToLong(document -> document.array().length)
+                .sum();
     }
 }

@@ -27,7 +27,7 @@ public final class ShardCursor {
     private final ReplicaSet set;
     private final String database;
     private final String collection;
-    private final RawDocument opening;
+    private RawDocument opening;
     private final Deque<RawDocument> fetched = new ArrayDeque<>();
     private long id;
     private Optional<RawDocument> resumeToken = Optional.empty();
@@ -105,6 +105,7 @@ public final class ShardCursor {
      * @param waitMillis how long
      */
     public void fetch(int maxDocuments, OptionalLong waitMillis, Operation operation) {
+        opening = RawDocument.EMPTY;
         RawBuilder getMore = new RawBuilder().put("getMore", id).put("collection", collection);
         if (maxDocuments < Integer.MAX_VALUE) {
             getMore.put("batchSize", Math.max(1, maxDocuments));

@@ -58,4 +58,9 @@ public final class StreamCursor implements OpenCursor {
     public void close() {
         stream.close();
     }
+
+    @Override
+    public long bufferedBytes() {
+        return kept == null ? 0 : kept.size();
+    }
 }

@@ -59,6 +59,10 @@ final class ServerCommand {
                 console.out().println(Main.version(program));
                 return ExitCode.CLEAN;
             }
+            case SHUTDOWN -> {
+                RunningServer.stop(parsed.settings().orElseThrow().dbpath(), console.out());
+                return ExitCode.CLEAN;
+            }
             case NOTHING -> {
                 // Go on below.
             }
@@ -94,6 +98,9 @@ final class ServerCommand {
             AutoCloseable server = start(process, settings);
             try {
                 settings.pidfilepath().ifPresent(ServerCommand::writePid);
+                if (settings.role() != ServerSettings.Role.ROUTER) {
+                    RunningServer.register(settings.dbpath());
+                }
                 Fork.tellReady(console);
                 console.awaitStop();
                 LOG.atInfo().addKeyValue("id", 23138).log("Shutting down");

@@ -27,17 +27,18 @@ final class CommandLine {
             Option option = find(table, equals < 0 ? name : name.substring(0, equals));
             boolean hasNext = i + 1 < arguments.size() && !arguments.get(i + 1).startsWith("--");
             switch (option.takes()) {
-                case NOTHING -> given.add(option, value == null ? "true" : value);
+                case NOTHING -> OptionValues.add(given, option, value == null ? "true" : value, "--" + option.flag());
                 case VALUE, VALUES -> {
                     if (value == null && option.flag().equals("verbose") && !hasNext) {
                         value = "1";
                     } else if (value == null) {
                         if (!hasNext) {
+                            refuse(option, "--" + option.flag());
                             throw new OptionError("--" + option.flag() + " needs a value.");
                         }
                         value = arguments.get(++i);
                     }
-                    given.add(option, value);
+                    OptionValues.add(given, option, value, "--" + option.flag());
                 }
             }
         }
@@ -58,9 +59,7 @@ final class CommandLine {
     }
 
     private static Option find(OptionTable table, String name) {
-        Option option = table.flag(name).orElseThrow(() -> unknown(table, name));
-        refuse(option, "--" + name);
-        return option;
+        return table.flag(name).orElseThrow(() -> unknown(table, name));
     }
 
     private static OptionError unknown(OptionTable table, String name) {

@@ -12,6 +12,19 @@ import java.util.Optional;
 public final class Given {
     private final Map<String, List<String>> values = new LinkedHashMap<>();
 
+    private final Map<String, String> sources = new LinkedHashMap<>();
+
+    private final List<String> ignored = new ArrayList<>();
+
+    /** Warnings about file keys that have no flag and no effect. */
+    List<String> ignored() {
+        return ignored;
+    }
+
+    void setSource(Option option, String source) {
+        sources.put(option.flag(), source);
+    }
+
     void add(Option option, String value) {
         List<String> all = values.computeIfAbsent(option.flag(), ignored -> new ArrayList<>());
         if (option.takes() != Option.Takes.VALUES) {
@@ -22,7 +35,20 @@ public final class Given {
 
     /** Takes what a file says where the command line says nothing. */
     void addMissing(Given file) {
+        if (values.containsKey("bind_ip")) {
+            file.values.remove("bind_ip_all");
+        }
+        if (values.containsKey("setParameter")) {
+            for (String parameter : file.values("setParameter")) {
+                String name = parameter.substring(0, parameter.indexOf('=') + 1);
+                if (values("setParameter").stream().noneMatch(own -> own.startsWith(name))) {
+                    values.get("setParameter").add(parameter);
+                }
+            }
+        }
         file.values.forEach(values::putIfAbsent);
+        ignored.addAll(file.ignored);
+        file.sources.forEach(sources::putIfAbsent);
     }
 
     public boolean has(String flag) {
@@ -53,10 +79,11 @@ public final class Given {
                 return number;
             }
         } catch (NumberFormatException e) {
-            throw new OptionError(
-                    "--" + flag + " must be a whole number from " + min + " to " + max + ", not '" + text + "'.");
+            throw new OptionError(sources.getOrDefault(flag, "--" + flag) + " must be a whole number from " + min
+                    + " to " + max + ", not '" + text + "'.");
         }
-        throw new OptionError("--" + flag + " must be from " + min + " to " + max + ", not " + text + ".");
+        throw new OptionError(sources.getOrDefault(flag, "--" + flag) + " must be from " + min + " to " + max + ", not "
+                + text + ".");
     }
 
     /** All flags that were given. */

@@ -73,6 +73,11 @@ public final class OptionTable {
         return Optional.ofNullable(byFlag.get(name));
     }
 
+    /** Whether a YAML path has keys below it. */
+    boolean isSection(String path) {
+        return byKey.keySet().stream().anyMatch(key -> key.startsWith(path + "."));
+    }
+
     Optional<Option> key(String path) {
         return Optional.ofNullable(byKey.get(path));
     }

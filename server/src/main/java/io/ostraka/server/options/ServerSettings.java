@@ -80,7 +80,8 @@ public record ServerSettings(
     public enum Only {
         NOTHING,
         HELP,
-        VERSION
+        VERSION,
+        SHUTDOWN
     }
 
     /** Settings, or what else was asked for. */
@@ -101,7 +102,7 @@ public record ServerSettings(
             return new Parsed(Only.VERSION, Optional.empty());
         }
         given.value("config").ifPresent(file -> given.addMissing(SettingsFile.read(table, Path.of(file))));
-        return new Parsed(Only.NOTHING, Optional.of(of(table, given)));
+        return new Parsed(given.has("shutdown") ? Only.SHUTDOWN : Only.NOTHING, Optional.of(of(table, given)));
     }
 
     private static ServerSettings of(OptionTable table, Given given) {
@@ -240,7 +241,7 @@ public record ServerSettings(
         List<String> all = new ArrayList<>();
         for (String ip :
                 Arrays.asList(given.value("bind_ip").orElse("127.0.0.1").split(","))) {
-            if (ip.startsWith("/")) {
+            if (ip.strip().startsWith("/")) {
                 continue; // a Unix socket's path: there are none, which --nounixsocket users expect anyway
             }
             all.add(ip.strip().equals("localhost") ? "127.0.0.1" : ip.strip());
@@ -252,7 +253,7 @@ public record ServerSettings(
     }
 
     private static List<String> withoutEffect(OptionTable table, Given given) {
-        List<String> sentences = new ArrayList<>();
+        List<String> sentences = new ArrayList<>(given.ignored());
         for (String flag : given.flags()) {
             Option option = table.flag(flag).orElseThrow();
             if (option.treatment() == Option.Treatment.WITHOUT_EFFECT) {

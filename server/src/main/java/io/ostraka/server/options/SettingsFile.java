@@ -1,139 +1,199 @@
 package io.ostraka.server.options;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Optional;
-import org.snakeyaml.engine.v2.api.Load;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.NullMarked;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.MappingNode;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.NodeTuple;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
 
-/** Reads a settings file: YAML with nested keys, or the older lines of {@code key = value}. */
+/** Reads a configuration file: YAML, or the older {@code key = value} format. */
+@NullMarked
 final class SettingsFile {
-    /** Bytes of a settings file at the most. */
-    private static final long MAX_BYTES = 1 << 20;
+    private static final int MAX_BYTES = 1 << 20;
+    private static final Pattern ASSIGNMENT = Pattern.compile("([\\w.]+)\\s*=(.*)");
+    private static final Pattern QUOTED = Pattern.compile("\\s*([\"'])(.*?)\\1\\s*(#.*)?");
+    private static final int MAX_KEY_LENGTH = 200;
 
-    private SettingsFile() {}
+    private final OptionTable table;
+    private final Path file;
+    private final Given given = new Given();
 
-    /** @throws OptionError if it cannot be read, or says what is not in the table or refused */
+    private SettingsFile(OptionTable table, Path file) {
+        this.table = table;
+        this.file = file;
+    }
+
+    /** Reads a file. Throws {@link OptionError} for an unknown, unsupported or ambiguous setting. */
     static Given read(OptionTable table, Path file) {
-        String text;
-        try {
-            if (Files.size(file) > MAX_BYTES) {
+        SettingsFile reader = new SettingsFile(table, file);
+        String text = reader.text();
+        List<String> lines = text.lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#") && !line.startsWith(";"))
+                .toList();
+        if (lines.isEmpty() || ASSIGNMENT.matcher(lines.getFirst()).matches()) {
+            lines.forEach(reader::readAssignment);
+        } else {
+            reader.readYaml(text);
+        }
+        return reader.given;
+    }
+
+    /** Invalid bytes become U+FFFD, which is accepted in comments and rejected in values. */
+    private String text() {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            if (bytes.length > MAX_BYTES) {
                 throw new OptionError("The settings file " + file + " is larger than " + MAX_BYTES + " bytes.");
             }
-            text = Files.readString(file, StandardCharsets.UTF_8);
+            boolean utf16 = bytes.length > 1 && (bytes[0] == (byte) 0xFF || bytes[0] == (byte) 0xFE);
+            String text = new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
+            return text.startsWith("\uFEFF") ? text.substring(1) : text;
         } catch (IOException e) {
-            throw new OptionError("The settings file " + file + " cannot be read: " + e.getMessage() + ".");
+            throw new OptionError("The settings file " + file + " cannot be read: "
+                    + (Files.exists(file) ? e.getMessage() : "no such file") + ".");
         }
-        boolean lines = text.lines()
-                .map(String::strip)
-                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                .allMatch(line -> line.matches("[A-Za-z_]+\\s*=.*"));
-        return lines ? ofLines(table, file, text) : ofYaml(table, file, text);
     }
 
-    private static Given ofLines(OptionTable table, Path file, String text) {
-        Given given = new Given();
-        for (String line : text.lines().map(String::strip).toList()) {
-            if (line.isEmpty() || line.startsWith("#")) {
-                continue;
-            }
-            int equals = line.indexOf('=');
-            String name = line.substring(0, equals).strip();
-            Option option = table.flag(name).orElseThrow(() -> unknown(table, file, name, false));
-            String value = line.substring(equals + 1).strip();
-            // Switching a protection off is no reason to refuse.
-            if (!value.equals("false")) {
-                CommandLine.refuse(option, name + " in " + file);
-            }
-            given.add(option, value);
+    private void readAssignment(String line) {
+        Matcher assignment = ASSIGNMENT.matcher(line);
+        if (!assignment.matches()) {
+            throw new OptionError("Expected key=value in " + file + ", but found '" + line + "'.");
         }
-        return given;
+        String name = assignment.group(1);
+        Option option = table.flag(name).orElseThrow(() -> unknown(name, false));
+        Matcher quoted = QUOTED.matcher(assignment.group(2));
+        // A path or a filter can contain '#', so a comment after it needs a preceding space.
+        String comment = name.endsWith("path") || name.endsWith("Filter") ? "\\s[#;].*" : "(#|\\s;).*";
+        add(
+                option,
+                name,
+                quoted.matches()
+                        ? quoted.group(2)
+                        : assignment.group(2).replaceFirst(comment, "").strip());
     }
 
-    private static Given ofYaml(OptionTable table, Path file, String text) {
-        Object root;
+    /** Reads nodes, not objects, so that a value such as {@code 1e3} stays as it was written. */
+    private void readYaml(String text) {
         try {
-            root = new Load(LoadSettings.builder().build()).loadFromString(text);
+            new Compose(LoadSettings.builder().setLabel(file.toString()).build())
+                    .composeString(text)
+                    .ifPresent(root -> readNode("", root));
         } catch (YamlEngineException e) {
-            throw new OptionError("The settings file " + file + " is no valid YAML: " + e.getMessage() + ".");
+            throw new OptionError("The settings file " + file + " is not valid YAML: " + e.getMessage());
         }
-        Given given = new Given();
-        if (root == null) {
-            return given;
-        }
-        if (!(root instanceof Map<?, ?> map)) {
-            throw new OptionError("The settings file " + file + " must hold keys like 'net:' at its top.");
-        }
-        map.forEach((key, value) -> take(table, file, given, String.valueOf(key), value));
-        return given;
     }
 
-    private static void take(OptionTable table, Path file, Given given, String path, Object value) {
-        switch (path) {
-            case "sharding.clusterRole" -> role(table, file, given, String.valueOf(value));
-            case "security.authorization" -> {
-                boolean enabled = String.valueOf(value).equals("enabled");
-                put(table, file, given, path + (enabled ? ".enabled" : ".disabled"), "true");
+    private void readNode(String key, Node node) {
+        if (key.length() > MAX_KEY_LENGTH) {
+            throw unknown(key, true);
+        }
+        if (node instanceof MappingNode mapping
+                && (key.equals("setParameter") || table.key(key).isEmpty())) {
+            for (NodeTuple entry : mapping.getValue()) {
+                readNode((key.isEmpty() ? "" : key + ".") + scalar(key, entry.getKeyNode()), entry.getValueNode());
             }
+        } else if (node instanceof SequenceNode list && key.equals("net.bindIp")) {
+            readScalar(
+                    key, list.getValue().stream().map(item -> scalar(key, item)).collect(Collectors.joining(",")));
+        } else if (node instanceof SequenceNode list) {
+            list.getValue().forEach(item -> readScalar(key, scalar(key, item)));
+        } else {
+            readScalar(key, scalar(key, node));
+        }
+    }
+
+    private String scalar(String key, Node node) {
+        if (!(node instanceof ScalarNode scalar)) {
+            throw new OptionError(key + " in " + file + " must be a single value; put a document in quotes.");
+        }
+        return scalar.isPlain() && scalar.getValue().matches("(?i)null|~") ? "" : scalar.getValue();
+    }
+
+    private void readScalar(String key, String value) {
+        switch (key) {
+            case "" -> {
+                if (!value.isEmpty()) {
+                    throw new OptionError("The settings file " + file + " must start with a key such as 'net:'.");
+                }
+            }
+            case "sharding.clusterRole" -> addAs(key + "." + choice(key, value, "configsvr", "shardsvr"), key, "true");
+            case "security.authorization" ->
+                addAs(
+                        key + "."
+                                + choice(
+                                        key,
+                                        value.replaceFirst("(?i)^(false|off|no)$", "disabled"),
+                                        "enabled",
+                                        "disabled"),
+                        key,
+                        "true");
             case "systemLog.destination" -> {
-                if (!String.valueOf(value).equals("file")) {
-                    put(table, file, given, "systemLog.destination.syslog", "true");
+                if (choice(key, value, "file", "syslog").equals("syslog")) {
+                    addAs(key + ".syslog", key, "true");
                 }
             }
             case "cloud.monitoring.free.state", "operationProfiling.mode" -> {
-                if (!String.valueOf(value).equals("off")) {
-                    put(table, file, given, path, String.valueOf(value));
-                }
-            }
-            case "net.tls.mode" -> {
-                if (!String.valueOf(value).equals("disabled")) {
-                    put(table, file, given, path, String.valueOf(value));
-                }
-            }
-            case "setParameter" -> {
-                if (value instanceof Map<?, ?> parameters) {
-                    parameters.forEach((name, set) -> put(table, file, given, path, name + "=" + set));
+                if (!value.equalsIgnoreCase("off")) {
+                    addAs(key, key, value);
                 }
             }
             default -> {
-                if (path.startsWith("systemLog.component")) {
-                    return;
-                }
-                if (value instanceof Map<?, ?> map && table.key(path).isEmpty()) {
-                    map.forEach((key, inner) -> take(table, file, given, path + "." + key, inner));
-                } else if (value instanceof List<?> list) {
-                    list.forEach(each -> put(table, file, given, path, String.valueOf(each)));
-                } else {
-                    put(table, file, given, path, String.valueOf(value));
+                if (key.startsWith("setParameter.")) {
+                    addAs("setParameter", key, key.substring(key.indexOf('.') + 1) + "=" + value);
+                } else if (key.startsWith("systemLog.component")) {
+                    given.ignored().add(key + " has no effect here: use db.setLogLevel()");
+                } else if (!value.isEmpty() || !(table.isSection(key) || key.equals("setParameter"))) {
+                    addAs(key, key, value);
                 }
             }
         }
     }
 
-    private static void role(OptionTable table, Path file, Given given, String role) {
-        if (!role.equals("configsvr") && !role.equals("shardsvr")) {
+    private String choice(String key, String value, String first, String second) {
+        if (!value.equalsIgnoreCase(first) && !value.equalsIgnoreCase(second)) {
             throw new OptionError(
-                    "sharding.clusterRole in " + file + " must be configsvr or shardsvr, not '" + role + "'.");
+                    key + " in " + file + " must be " + first + " or " + second + ", not '" + value + "'.");
         }
-        put(table, file, given, "sharding.clusterRole." + role, "true");
+        return value.toLowerCase(Locale.ROOT);
     }
 
-    private static void put(OptionTable table, Path file, Given given, String path, String value) {
-        Option option = table.key(path).orElseThrow(() -> unknown(table, file, path, true));
-        if (!value.equals("false") && !value.equals("null")) {
-            CommandLine.refuse(option, path + " in " + file);
-        }
-        given.add(option, value);
+    private void addAs(String tableKey, String key, String value) {
+        add(table.key(tableKey).orElseThrow(() -> unknown(key, true)), key, value);
     }
 
-    private static OptionError unknown(OptionTable table, Path file, String name, boolean keys) {
-        Optional<String> near = table.nearest(name, keys);
+    private void add(Option option, String key, String value) {
+        String source = key + " in " + file;
+        if (value.indexOf('\uFFFD') >= 0) {
+            throw new OptionError("The value of " + source + " is not valid UTF-8. Save the file as UTF-8.");
+        }
+        Optional<String> earlier = given.value(option.flag());
+        OptionValues.add(given, option, value, source);
+        boolean single = option.takes() != Option.Takes.VALUES && option.treatment() == Option.Treatment.OBEYED;
+        if (single && earlier.isPresent() && !earlier.equals(given.value(option.flag()))) {
+            throw new OptionError(source + " is set to both '" + earlier.get() + "' and '" + value + "'. Remove one.");
+        }
+    }
+
+    private OptionError unknown(String name, boolean yaml) {
         return new OptionError("Unrecognised key '" + name + "' in " + file + "."
-                + near.map(known -> " Did you mean " + known + "?").orElse(""));
+                + table.nearest(name, yaml)
+                        .map(known -> " Did you mean " + known + "?")
+                        .orElse(""));
     }
 }

@@ -5,6 +5,7 @@ import io.ostraka.wire.session.Sessions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.bson.BsonBoolean;
 import org.bson.BsonInt32;
@@ -67,7 +68,7 @@ public record StartParameters(Duration sessionTimeout, boolean testCommands, Map
     }
 
     private static boolean flag(String text) {
-        return switch (text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
             case "1", "true" -> true;
             case "0", "false" -> false;
             default -> throw new StartRefused("--setParameter enableTestCommands takes 1 or 0, not '" + text + "'.");

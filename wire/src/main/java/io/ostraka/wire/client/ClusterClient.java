@@ -8,6 +8,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.wire.auth.ClusterKey;
@@ -21,6 +22,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinTask;
 import org.bson.BsonTimestamp;
@@ -53,6 +55,11 @@ public final class ClusterClient implements AutoCloseable {
                     refreshing + other.refreshing);
         }
     }
+
+    private static final long ADMISSION_RETRY_NANOS = 100_000_000;
+
+    /** Covers the ordinary batch that a shard sends to a router. */
+    private static final int UNREJECTED_REPLY_BYTES = 2 << 20;
 
     private final WaitTimes waits = new WaitTimes();
     private final Parts parts;
@@ -93,6 +100,35 @@ public final class ClusterClient implements AutoCloseable {
 
     /** The same, answering errors as they came: for callers that look at the reply of a failed command. */
     public RawDocument exchange(
+            String address,
+            String database,
+            RawDocument command,
+            Map<String, List<RawDocument>> sequences,
+            Operation operation) {
+        long start = parts.clock().nanos();
+        while (true) {
+            @SuppressWarnings("UnusedVariable")
+            RawDocument reply = exchangeOnce(address, database, command, sequences, operation);
+            int size = reply.size();
+            if (reply.find(ClusterProtocol.NOT_ADMITTED) != null
+                    && parts.clock().nanos() - start < RequestMemory.WAIT_TIMEOUT_NANOS) {
+                boolean unused = operation.waitFor(new CompletableFuture<>(), ADMISSION_RETRY_NANOS);
+            } else if (operation.memory().tryReserveReply(size)
+                    || size <= UNREJECTED_REPLY_BYTES
+                    || reply.find("cursor") == null) {
+                return reply;
+            } else {
+                peer(address).closeCursor(reply);
+                if (!"find".equals(command.firstName()) || operation.isInTransaction()) {
+                    throw RequestMemory.exhausted("buffer a shard's reply", size);
+                }
+                reply = null; // A find can be repeated, so wait for memory without holding its reply.
+                operation.memory().reserveReply(size);
+            }
+        }
+    }
+
+    private RawDocument exchangeOnce(
             String address,
             String database,
             RawDocument command,

@@ -68,6 +68,14 @@ final class Peer {
         return taken;
     }
 
+    /** Kills the cursor of a reply that is being discarded. */
+    void closeCursor(RawDocument reply) {
+        slots.stream()
+                .flatMap(slot -> slot.standing().stream())
+                .findFirst()
+                .ifPresent(connection -> connection.closeCursor(reply));
+    }
+
     void giveBack(ExclusiveConnection used) {
         exclusive.give(used);
     }

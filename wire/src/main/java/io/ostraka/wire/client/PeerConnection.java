@@ -177,14 +177,24 @@ final class PeerConnection {
     private void read() {
         String why = "the other end closed the connection";
         try {
-            for (byte[] frame = link.receive(); frame != null; frame = link.receive()) {
-                take(FrameDecoder.decode(frame));
+            boolean more = true;
+            while (more) {
+                more = readNext();
             }
         } catch (IOException failed) {
             why = String.valueOf(failed.getMessage());
         } finally {
             fail(why);
         }
+    }
+
+    /** A separate method, so that an idle connection holds no reference to its previous reply. */
+    private boolean readNext() throws IOException {
+        byte[] frame = link.receive();
+        if (frame != null) {
+            take(FrameDecoder.decode(frame));
+        }
+        return frame != null;
     }
 
     private void take(Incoming incoming) throws FrameException {

@@ -136,6 +136,11 @@ public final class Dispatcher {
             return answered(runOrThrow(message, client, killed));
         } catch (CommandException refused) {
             return failed(refused);
+        } catch (OutOfMemoryError e) {
+            LOG.error("Command {} ran out of heap", message.body().firstName(), e);
+            return failed(ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
+                    "The server ran out of heap during %s. Process less data at once, or give the server a larger heap.",
+                    message.body().firstName()));
         } catch (RuntimeException | StackOverflowError bug) {
             LOG.error("command {} failed unexpectedly", message.body().firstName(), bug);
             return failed(
@@ -252,6 +257,7 @@ public final class Dispatcher {
     private <R> RawDocument runAdmitted(Command<R> command, String namespace, Fields fields, Operation operation) {
         R request = parse(command, fields);
         fields.refuseUnknown();
+        operation.memory().interruptWith(operation::checkAlive);
         operations.begin(operation);
         Optional<RawDocument> reply = Optional.empty();
         Optional<CommandException> error = Optional.empty();

@@ -3,6 +3,8 @@ package io.ostraka.wire.command;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /** What an operation has looked at, for the profiler, and how far it is, for {@code currentOp}. Safe for many threads. */
 public final class Examined {
@@ -32,6 +34,7 @@ public final class Examined {
     private final List<Part> running = new ArrayList<>();
     private Optional<Part> first = Optional.empty();
     private boolean sorts;
+    private final AtomicInteger lockWaits = new AtomicInteger();
     private long keys;
     private long documents;
     private Optional<Work> work = Optional.empty();
@@ -84,5 +87,19 @@ public final class Examined {
     /** Documents looked at. */
     public synchronized long documents() {
         return documents + running.stream().mapToLong(Part::documents).sum();
+    }
+
+    /** Runs a wait for a lock; {@code currentOp} reports {@code waitingForLock} meanwhile. */
+    public <T> T waitForLock(Supplier<T> wait) {
+        lockWaits.incrementAndGet();
+        try {
+            return wait.get();
+        } finally {
+            lockWaits.decrementAndGet();
+        }
+    }
+
+    public boolean isWaitingForLock() {
+        return lockWaits.get() > 0;
     }
 }

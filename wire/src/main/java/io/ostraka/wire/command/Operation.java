@@ -8,6 +8,7 @@ import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSAC
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.time.Bell;
 import java.util.List;
 import java.util.Optional;
@@ -159,6 +160,7 @@ public final class Operation {
     private final AtomicBoolean proposed;
     private final KillMark mark;
     private final TimeSlice slice;
+    private final RequestMemory memory = RequestMemory.current();
     private final Examined examined;
 
     public Operation(
@@ -257,6 +259,11 @@ public final class Operation {
                 mark,
                 new AtomicBoolean(),
                 new Examined());
+    }
+
+    /** The memory reserved by the request on whose thread this operation was created. */
+    public RequestMemory memory() {
+        return memory;
     }
 
     /** What it has looked at, with all its parts. */

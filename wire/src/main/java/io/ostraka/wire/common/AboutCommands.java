@@ -124,15 +124,14 @@ final class AboutCommands {
 
     private BsonDocument hostInfo() {
         Runtime runtime = Runtime.getRuntime();
-        int megabytes = (int) Math.min(Integer.MAX_VALUE, runtime.maxMemory() >> 20);
+
         BsonDocument system = new BsonDocument("currentTime", new BsonDateTime(clock.wallMillis()))
                 .append("hostname", new BsonString(process.host()))
                 .append("cpuAddrSize", new BsonInt32(64))
-                .append("memSizeMB", new BsonInt64(megabytes))
-                .append("memLimitMB", new BsonInt64(megabytes))
+                .append("memSizeMB", new BsonInt64(ProcessMemory.machineMegabytes()))
+                .append("memLimitMB", new BsonInt64(ProcessMemory.limitMegabytes()))
                 .append("numCores", new BsonInt32(runtime.availableProcessors()))
-                .append("cpuArch", new BsonString(System.getProperty("os.arch")))
-                .append("numaEnabled", BsonBoolean.FALSE);
+                .append("cpuArch", new BsonString(System.getProperty("os.arch")));
         BsonDocument os = text("type", System.getProperty("os.name"))
                 .append("name", new BsonString(System.getProperty("os.name")))
                 .append("version", new BsonString(System.getProperty("os.version")));
@@ -147,8 +146,7 @@ final class AboutCommands {
             command.aliases().forEach(alias -> aliases.add(new BsonString(alias)));
             commands.put(
                     command.name(),
-                    text("help", "")
-                            .append("aliases", aliases)
+                    new BsonDocument("aliases", aliases)
                             .append("requiresAuth", BsonBoolean.valueOf(needs.scope() != Needs.Scope.NONE))
                             .append("secondaryOk", BsonBoolean.valueOf(needs.kind() != Needs.Kind.WRITE))
                             .append("adminOnly", BsonBoolean.valueOf(needs.adminOnly()))

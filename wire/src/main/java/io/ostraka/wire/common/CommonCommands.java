@@ -123,7 +123,8 @@ public final class CommonCommands {
                         .orElseGet(BsonDocument::new));
         sections.put("opcounters", () -> parts.counters().get().toBson());
         sections.put("opLatencies", () -> parts.counters().get().usage().latencies());
-        sections.put("mem", ServerStatusCommand::memory);
+        sections.put("mem", ProcessMemory::status);
+        sections.put("memoryBudget", ProcessMemory::budget);
         sections.put(
                 "logicalSessionRecordCache",
                 () -> new BsonDocument(

@@ -97,7 +97,8 @@ public final class CurrentOperations {
                             .put("total", work.total())
                             .build());
         });
-        return row.put("waitingForLock", false).put("numYields", 0).build();
+        return row.put("waitingForLock", operation.examined().isWaitingForLock())
+                .build();
     }
 
     private RawBuilder begin(Client client) {

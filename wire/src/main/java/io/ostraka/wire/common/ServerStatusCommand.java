@@ -15,7 +15,6 @@ import org.bson.BsonBoolean;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
-import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonValue;
@@ -90,16 +89,6 @@ final class ServerStatusCommand implements Command<ServerStatusCommand.Request> 
             }
         });
         return reply.build();
-    }
-
-    /** The section {@code mem}: megabytes of this JVM. */
-    static BsonDocument memory() {
-        Runtime runtime = Runtime.getRuntime();
-        int resident = (int) (runtime.totalMemory() >> 20);
-        return new BsonDocument("bits", new BsonInt32(64))
-                .append("resident", new BsonInt32(resident))
-                .append("virtual", new BsonInt32((int) Math.min(Integer.MAX_VALUE, runtime.maxMemory() >> 20)))
-                .append("supported", BsonBoolean.TRUE);
     }
 
     /** The section {@code ostraka}: what this really is. */

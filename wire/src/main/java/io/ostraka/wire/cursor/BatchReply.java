@@ -5,6 +5,8 @@ import static io.ostraka.core.error.ErrorCode.BSON_OBJECT_TOO_LARGE;
 import io.ostraka.core.bson.BsonCheck;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.wire.command.Operation;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
@@ -22,12 +24,18 @@ public final class BatchReply {
     /** About what stands around a document that is alone. */
     private static final int OVERHEAD = 64;
 
+    /** A router holds one batch per shard for each of its cursors. */
+    private static final int ROUTED_BYTES = 1 << 20;
+
     private final String namespace;
     private final int maxDocuments;
     private final RawBuilder reply = new RawBuilder(OVERHEAD);
     private final BsonDocument beside = new BsonDocument();
     private int count;
     private int bytes;
+    private int maxBytes = MAX_BYTES;
+    private RequestMemory memory;
+    private boolean last;
 
     private BatchReply(String field, String namespace, int maxDocuments) {
         this.namespace = namespace;
@@ -44,9 +52,27 @@ public final class BatchReply {
         return new BatchReply("nextBatch", namespace, maxDocuments);
     }
 
+    /**
+     * Charges the batch to a request. When memory is short the batch ends early, unless no getMore can follow.
+     *
+     * @param singleBatch whether the cursor is closed after this batch
+     */
+    BatchReply chargedTo(Operation operation, boolean singleBatch) {
+        boolean routed = operation.client().ofCluster()
+                && (operation.command().equals("getMore")
+                        || operation.options().shardVersion().isPresent());
+        memory = operation.memory();
+        // Internal reads of metadata expect all of it in the first batch.
+        last = singleBatch || (operation.client().ofCluster() && !routed);
+        if (routed && !singleBatch) {
+            maxBytes = ROUTED_BYTES;
+        }
+        return this;
+    }
+
     /** Whether no further document is wanted. */
     public boolean isFull() {
-        return count >= maxDocuments || bytes >= MAX_BYTES;
+        return count >= maxDocuments || bytes >= maxBytes;
     }
 
     /**
@@ -55,8 +81,15 @@ public final class BatchReply {
      * @throws io.ostraka.core.error.CommandException 10334 BSONObjectTooLarge or 15 Overflow for one that no client would take
      */
     public boolean add(RawDocument document) {
-        if (count >= maxDocuments || count > 0 && bytes + document.size() > MAX_BYTES) {
+        if (count >= maxDocuments || count > 0 && bytes + document.size() > maxBytes) {
             return false;
+        }
+        if (count > 0 && memory != null) {
+            if (last) {
+                memory.reserveReply(bytes + document.size());
+            } else if (!memory.tryReserveReply(bytes + document.size())) {
+                return false;
+            }
         }
         if (document.size() > MAX_DOCUMENT_BYTES) {
             throw BSON_OBJECT_TOO_LARGE.because(

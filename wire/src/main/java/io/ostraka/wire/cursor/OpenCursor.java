@@ -16,6 +16,11 @@ public interface OpenCursor extends AutoCloseable {
      */
     boolean fill(BatchReply batch, Operation operation);
 
+    /** Returns the bytes of documents buffered for the next batch. */
+    default long bufferedBytes() {
+        return 0;
+    }
+
     /** Lets go of everything it holds. Called once. */
     @Override
     void close();

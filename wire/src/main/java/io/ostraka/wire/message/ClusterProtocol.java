@@ -29,6 +29,12 @@ public final class ClusterProtocol {
     public static final String EXCLUSIVE = "exclusive";
 
     public static final String CANCEL = "_ostrakaCancel";
+
+    /** Carries a Raft message between members. */
+    public static final String RAFT = "_ostrakaRaft";
+
+    /** Marks the error for a request that was discarded unread, for lack of memory, and can be sent again. */
+    public static final String NOT_ADMITTED = "notAdmitted";
     /** The version of what our own processes say to each other; one byte. */
     public static final int VERSION = 1;
     /** Bytes of a nonce, and of a proof. */

@@ -1,10 +1,10 @@
 package io.ostraka.wire.message;
 
 /** The numbers of message kinds. */
-final class OpCode {
+public final class OpCode {
     static final int REPLY = 1;
     static final int QUERY = 2004;
-    static final int COMPRESSED = 2012;
+    public static final int COMPRESSED = 2012;
     static final int MSG = 2013;
 
     private OpCode() {}

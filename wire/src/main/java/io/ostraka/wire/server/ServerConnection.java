@@ -11,7 +11,6 @@ import io.ostraka.wire.command.Client;
 import io.ostraka.wire.command.User;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.message.Compressor;
-import io.ostraka.wire.message.FrameDecoder;
 import io.ostraka.wire.message.FrameEncoder;
 import io.ostraka.wire.message.Incoming;
 import io.ostraka.wire.message.Message;
@@ -51,6 +50,10 @@ final class ServerConnection {
     private final Map<Integer, CompletableFuture<CommandException>> running = new ConcurrentHashMap<>();
 
     private volatile Client client;
+
+    /** The request owned by the reading thread, or null. */
+    private volatile IncomingRequest current;
+
     /** Since when a request is running on the thread that reads; 0 when none is. */
     private volatile long runningSince;
 
@@ -86,11 +89,9 @@ final class ServerConnection {
     /** Serves until either end closes. */
     void serve() {
         try {
-            for (byte[] frame = link.receive(); frame != null; frame = link.receive()) {
-                counters.received(frame.length);
-                if (!take(FrameDecoder.decode(frame))) {
-                    return;
-                }
+            boolean open = true;
+            while (open) {
+                open = serveNext();
             }
         } catch (FrameException bad) {
             LOG.warn("closing the connection from {}: {}", link.remote(), bad.getMessage());
@@ -99,6 +100,30 @@ final class ServerConnection {
         } finally {
             link.close();
         }
+    }
+
+    /** A separate method, so that an idle connection holds no reference to its previous request. */
+    private boolean serveNext() throws IOException {
+        current = new IncomingRequest(
+                server,
+                client.ofCluster(),
+                client.ofCluster() && !handshake.get().exclusive());
+        try {
+            Optional<Incoming> incoming = current.read(link);
+            return incoming.isPresent() && current.memory().call(() -> take(incoming.get()));
+        } finally {
+            if (current != null) {
+                current.close();
+                current = null;
+            }
+        }
+    }
+
+    /** Whether this connection holds memory that others wait for, and is not sending or not reading. */
+    boolean stallsOthers() {
+        IncomingRequest request = current;
+        long sendingSince = link.sendingSinceNanos();
+        return request != null && request.stallsOthers(sendingSince);
     }
 
     /** @return whether the connection goes on */
@@ -217,9 +242,16 @@ final class ServerConnection {
         CompletableFuture<CommandException> killed = new CompletableFuture<>();
         // Before the thread begins: what cancels a request may be the next frame.
         running.put(msg.requestId(), killed);
-        server.start("req" + client.connectionId(), () -> {
-            try {
-                answer(msg, killed);
+        IncomingRequest request = current;
+        current = null;
+        String name = msg.message().body().firstName();
+        boolean vital = ClusterProtocol.RAFT.equals(name) || "ping".equals(name);
+        server.startRequest("req" + client.connectionId(), vital, () -> {
+            try (request) {
+                boolean unused = request.memory().call(() -> {
+                    answer(msg, killed);
+                    return true;
+                });
             } catch (IOException ended) {
                 link.close(); // the other requests' answers cannot be sent either
             } catch (RuntimeException | Error bug) {

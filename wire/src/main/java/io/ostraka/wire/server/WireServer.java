@@ -23,6 +23,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,11 +52,21 @@ public final class WireServer implements AutoCloseable {
 
     private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
+    private static final int VITAL_THREADS = 8;
+
     private final Parts parts;
     private final NetworkCounters counters;
     private final Map<Long, ServerConnection> connections = new ConcurrentHashMap<>();
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
     private final ReaderThreads readers;
+    private final ExecutorService vitalRequests = new ThreadPoolExecutor(
+            0,
+            VITAL_THREADS,
+            1,
+            TimeUnit.MINUTES,
+            new SynchronousQueue<>(),
+            Thread.ofPlatform().daemon().name("replication-request-", 0).factory(),
+            (work, _) -> start("req", work));
     private final List<Acceptor> acceptors = new ArrayList<>();
     private final List<Runnable> everySecond = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> closing = new CompletableFuture<>();
@@ -62,7 +75,7 @@ public final class WireServer implements AutoCloseable {
         this.parts = parts;
         this.counters = new NetworkCounters(parts.limits().maxConnections());
         this.readers = new ReaderThreads(parts.limits().platformConnections());
-        start("reaper", this::reap);
+        startVital("reaper", this::reap);
     }
 
     /** From now on runs something once a second, which must not wait, nor fail. */
@@ -77,7 +90,7 @@ public final class WireServer implements AutoCloseable {
             return;
         }
         acceptors.add(acceptor);
-        start("listener", () -> listen(acceptor));
+        startVital("listener", () -> listen(acceptor));
     }
 
     public NetworkCounters counters() {
@@ -97,6 +110,10 @@ public final class WireServer implements AutoCloseable {
         return parts.handler();
     }
 
+    Clock clock() {
+        return parts.clock();
+    }
+
     long nanos() {
         return parts.clock().nanos();
     }
@@ -112,13 +129,40 @@ public final class WireServer implements AutoCloseable {
         thread.start();
     }
 
+    /** Runs a request. A vital one gets a platform thread, so that blocked carrier threads cause no election. */
+    void startRequest(String name, boolean vital, Runnable work) {
+        if (vital && parts.limits().platformConnections() > 0) {
+            vitalRequests.execute(watched(name, work));
+        } else {
+            start(name, work);
+        }
+    }
+
+    /** Starts a loop that must run for as long as the server does. It restarts after a failure. */
+    private void startVital(String name, Runnable loop) {
+        new ReaderThreads(Math.min(1, parts.limits().platformConnections()))
+                .start(
+                        name,
+                        watched(name, () -> {
+                            while (!isClosing()) {
+                                try {
+                                    loop.run();
+                                    return;
+                                } catch (RuntimeException | Error e) {
+                                    LOG.error("Thread {} failed and will restart", name, e);
+                                    pause();
+                                }
+                            }
+                        }),
+                        threads);
+    }
+
     private Runnable watched(String name, Runnable work) {
         return () -> {
             try {
                 work.run();
             } catch (RuntimeException | Error bug) {
                 LOG.error("thread {} ended unexpectedly", name, bug);
-                throw bug;
             } finally {
                 threads.remove(Thread.currentThread());
             }
@@ -222,6 +266,12 @@ public final class WireServer implements AutoCloseable {
                             link.receivingSinceNanos(),
                             parts.limits().receives(),
                             "a message began and did not end in time");
+                    if (connection.stallsOthers()) {
+                        LOG.warn(
+                                "Closing the stalled connection from {}: other requests wait for its memory",
+                                link.remote());
+                        link.close();
+                    }
                     if (connection.runsInVain(parts.limits().abandoned().toNanos())) {
                         endOperations(connection);
                     }
@@ -249,6 +299,7 @@ public final class WireServer implements AutoCloseable {
         endRequests();
         connections.values().forEach(connection -> connection.link().close());
         parts.cursors().close();
+        vitalRequests.shutdown();
         long deadline = parts.clock().nanos() + parts.limits().closes().toNanos();
         for (Thread thread : List.copyOf(threads)) {
             join(thread, deadline);

@@ -2,6 +2,7 @@ package io.ostraka.wire.transport;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.function.Predicate;
 
 /**
  * A connection that carries whole frames, each with its header of 16 bytes. One thread may receive while another
@@ -16,6 +17,16 @@ public interface Link extends Closeable {
      * @throws IOException if the connection fails
      */
     byte[] receive() throws IOException;
+
+    /**
+     * Waits for the next frame, and calls {@code admit} with the start of a large one before allocating the rest. Links
+     * within one JVM allocate nothing and do not call it.
+     *
+     * @return the frame; only its start if {@code admit} returned false; null when the other end has closed
+     */
+    default byte[] receive(Predicate<byte[]> admit) throws IOException {
+        return receive();
+    }
 
     /**
      * Waits at most so long until {@link #receive} has something to begin with: bytes, or that the other end has closed.

@@ -1,6 +1,7 @@
 package io.ostraka.wire.transport;
 
 import io.ostraka.core.bson.Bytes;
+import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,6 +10,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.Arrays;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +22,7 @@ final class SocketLink implements Link {
     /** Where requests are larger, one who sent such gets a buffer for the next, up to this. */
     private static final int LARGEST_BUFFER = 4096;
     /** What is allocated on a length's word alone; more only as bytes arrive. */
-    private static final int TRUSTED = 1 << 20;
+    private static final int TRUSTED = RequestMemory.EXEMPT_BYTES;
 
     private final Socket socket;
     private final FrameBounds bounds;
@@ -49,9 +51,14 @@ final class SocketLink implements Link {
 
     @Override
     public byte[] receive() throws IOException {
+        return receive(_ -> true);
+    }
+
+    @Override
+    public byte[] receive(Predicate<byte[]> admit) throws IOException {
         receiving.lock();
         try {
-            return next();
+            return next(admit);
         } finally {
             receiving.unlock();
         }
@@ -101,7 +108,7 @@ final class SocketLink implements Link {
         }
     }
 
-    private byte[] next() throws IOException {
+    private byte[] next(Predicate<byte[]> admit) throws IOException {
         if (at == end) {
             at = 0;
             end = Math.max(0, in.read(buffer, 0, buffer.length));
@@ -118,14 +125,14 @@ final class SocketLink implements Link {
         }
         receivingSince = clock.nanos() | 1; // 0 means that nothing is on its way
         try {
-            return rest();
+            return rest(admit);
         } finally {
             receivingSince = 0;
         }
     }
 
     /** The frame whose beginning is in the buffer. */
-    private byte[] rest() throws IOException {
+    private byte[] rest(Predicate<byte[]> admit) throws IOException {
         System.arraycopy(buffer, at, buffer, 0, end - at);
         end -= at;
         at = 0;
@@ -139,7 +146,11 @@ final class SocketLink implements Link {
         at = filled;
         while (filled < length) {
             if (filled == frame.length) {
-                frame = Arrays.copyOf(frame, (int) Math.min(length, 4L * frame.length));
+                if (!admit.test(frame)) {
+                    in.skipNBytes(length - filled);
+                    return frame;
+                }
+                frame = Arrays.copyOf(frame, length);
             }
             filled += readSome(frame, filled, frame.length - filled);
         }

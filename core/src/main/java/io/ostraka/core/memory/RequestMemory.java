@@ -1,0 +1,109 @@
+package io.ostraka.core.memory;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.time.Clock;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The memory that one request reserves for large documents and replies, held until its reply has been sent. It is bound
+ * to the request's thread because storage learns a value's size where no operation is at hand. Background work is not
+ * charged: it runs on a fixed number of threads, in batches bounded by bytes.
+ */
+@NullMarked
+public final class RequestMemory implements AutoCloseable {
+    /** Messages and documents up to this size are never charged, so that small requests run under any load. */
+    public static final int EXEMPT_BYTES = 64 << 10;
+
+    /** Copies of a message or document that can be live at once while it is evaluated, encoded and sent. */
+    public static final long COPIES = 4;
+
+    public static final long WAIT_TIMEOUT_NANOS = 60_000_000_000L;
+
+    private static final ScopedValue<RequestMemory> CURRENT = ScopedValue.newInstance();
+    private static final RequestMemory UNCHARGED = closedInstance();
+
+    private final MemoryBudget.Reservation documents;
+    private final MemoryBudget.Reservation replies;
+    private final Clock clock;
+    private volatile Runnable interruption = () -> {};
+    private volatile boolean closed;
+
+    public RequestMemory(MemoryBudget budget, Clock clock) {
+        documents = budget.open(MemoryBudget.Use.DOCUMENTS);
+        replies = budget.open(MemoryBudget.Use.REPLIES);
+        this.clock = clock;
+    }
+
+    private static RequestMemory closedInstance() {
+        RequestMemory memory = new RequestMemory(MemoryBudget.HEAP, Clock.SYSTEM);
+        memory.close();
+        return memory;
+    }
+
+    public static RequestMemory current() {
+        return CURRENT.orElse(UNCHARGED);
+    }
+
+    /** Runs a request with this instance as {@link #current}. */
+    public <T, X extends Throwable> T call(ScopedValue.CallableOp<T, X> request) throws X {
+        return ScopedValue.where(CURRENT, this).call(request);
+    }
+
+    /** Sets the check that ends a wait when the request is killed or times out. */
+    public void interruptWith(Runnable check) {
+        if (!closed) {
+            interruption = check;
+        }
+    }
+
+    /** Waits for room to work on stored documents of this size, one at a time. */
+    public void reserveDocument(int bytes) {
+        if (!reserve(documents, bytes, WAIT_TIMEOUT_NANOS)) {
+            throw exhausted("read a document", bytes);
+        }
+    }
+
+    /** Waits for room for a reply of this size. */
+    public void reserveReply(int bytes) {
+        if (!reserve(replies, bytes, WAIT_TIMEOUT_NANOS)) {
+            throw exhausted("build a reply", bytes);
+        }
+    }
+
+    /** Reserves room for a reply of this size without waiting. */
+    public boolean tryReserveReply(int bytes) {
+        return reserve(replies, bytes, 0);
+    }
+
+    private boolean reserve(MemoryBudget.Reservation reservation, int bytes, long timeoutNanos) {
+        if (bytes <= EXEMPT_BYTES || closed) {
+            return true;
+        }
+        boolean granted = reservation.growTo(
+                COPIES * EXEMPT_BYTES * Math.ceilDiv(bytes, EXEMPT_BYTES), clock, timeoutNanos, interruption);
+        if (closed) {
+            reservation.close(); // A parallel task outlived its request.
+        }
+        return granted;
+    }
+
+    /** Whether other requests wait for memory of a kind that this one holds. */
+    public boolean isContended() {
+        return documents.isContended() || replies.isContended();
+    }
+
+    /** Creates the error for work that found no room in the budget. */
+    public static CommandException exhausted(String action, long bytes) {
+        return ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
+                "Cannot %s of %d bytes: other operations are using the server's memory budget. Retry later, or give the server a larger heap.",
+                action, bytes);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        documents.close();
+        replies.close();
+    }
+}

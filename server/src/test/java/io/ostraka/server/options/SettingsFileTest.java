@@ -1,0 +1,101 @@
+package io.ostraka.server.options;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SettingsFileTest {
+    @TempDir
+    Path directory;
+
+    private ServerSettings parse(String text, Charset charset, String... flags) throws IOException {
+        Path file = Files.writeString(directory.resolve("mongod.conf"), text, charset);
+        return ServerSettings.parse(
+                        "mongod",
+                        Stream.concat(Stream.of("-f", file.toString()), Stream.of(flags))
+                                .toList())
+                .settings()
+                .orElseThrow();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "bind_ip_all=0",
+                "bind_ip_all=False",
+                "bind_ip_all=false # local only",
+                "bind_ip_all = 'off'",
+                "net: {bindIpAll: False}",
+                "net:\n  bindIpAll: no",
+                "ipv6=false",
+                "auth=0",
+                "security:",
+                "security: {authorization: Disabled}"
+            })
+    void switchesThatAreOffKeepTheServerOnLoopback(String text) throws IOException {
+        assertThat(parse(text, UTF_8).bindIps()).containsExactly("127.0.0.1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "security.authorization: Enabled",
+                "security.authorization: true",
+                "auth=1",
+                "noauth=false",
+                "bind_ip_all=maybe",
+                "bind_ip_all=",
+                "replication.replSetName:",
+                "port=1\nport=2",
+                "net.port: [1, 2]",
+                "net.port: many",
+                "net.tls.mode: requireTLS"
+            })
+    void ambiguousAndUnsupportedValuesNameTheKey(String text) {
+        assertThatThrownBy(() -> parse(text, UTF_8))
+                .isInstanceOf(OptionError.class)
+                .hasMessageStartingWith(text.split("[:=]", -1)[0] + " in ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "ISO-8859-1", "UTF-16", "x-UTF-16LE-BOM"})
+    void commentsAreDroppedInAnyEncoding(String charset) throws IOException {
+        for (String text : List.of(
+                "# café\r\ndbpath=data # ssd\r\nreplSet=1e3#prod",
+                "# café\nstorage: {dbPath: data}\nreplication:\n  replSetName: 1e3 # prod")) {
+            ServerSettings settings = parse(text, Charset.forName(charset));
+            assertThat(settings.dbpath()).isEqualTo(Path.of("data"));
+            assertThat(settings.replSet()).contains("1e3");
+        }
+    }
+
+    @Test
+    void everyListedAddressIsBound() throws IOException {
+        assertThat(parse("\uFEFFnet: {bindIp: [127.0.0.1, 127.0.0.2]}", UTF_8).bindIps())
+                .containsExactly("127.0.0.1", "127.0.0.2");
+    }
+
+    @Test
+    void theCommandLineOverridesOnlyWhatItNames() throws IOException {
+        ServerSettings settings = parse(
+                "net: {bindIpAll: true}\nsetParameter: {a: 1, b: 2}",
+                UTF_8,
+                "--bind_ip",
+                "localhost",
+                "--setParameter",
+                "a=3");
+        assertThat(settings.bindIps()).containsExactly("127.0.0.1");
+        assertThat(settings.parameters()).containsExactly("a=3", "b=2");
+    }
+}

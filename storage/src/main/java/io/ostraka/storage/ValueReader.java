@@ -1,0 +1,39 @@
+package io.ostraka.storage;
+
+import io.ostraka.core.check.Check;
+import io.ostraka.core.memory.RequestMemory;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Copies values out of RocksDB, reserving memory before a large one is allocated. Thread-safe. */
+@NullMarked
+final class ValueReader {
+    private static final int POOLED_BUFFERS = 64;
+
+    private final AtomicReferenceArray<byte @Nullable []> buffers = new AtomicReferenceArray<>(POOLED_BUFFERS);
+
+    /**
+     * Reads a value.
+     *
+     * @param source fills a buffer as far as it fits and returns the value's full size, or a negative number if absent
+     */
+    byte @Nullable [] read(ToIntFunction<byte[]> source) {
+        int slot = (int) (Thread.currentThread().threadId() % POOLED_BUFFERS);
+        byte[] buffer = buffers.getAndSet(slot, null);
+        if (buffer == null) {
+            buffer = new byte[RequestMemory.EXEMPT_BYTES];
+        }
+        int size = source.applyAsInt(buffer);
+        byte[] value = size >= 0 && size <= buffer.length ? Arrays.copyOf(buffer, size) : null;
+        buffers.setRelease(slot, buffer);
+        if (size > buffer.length) {
+            RequestMemory.current().reserveDocument(size);
+            value = new byte[size];
+            Check.that(source.applyAsInt(value) == size, "a snapshot keeps its values");
+        }
+        return value;
+    }
+}

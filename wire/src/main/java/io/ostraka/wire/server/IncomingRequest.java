@@ -1,0 +1,124 @@
+package io.ostraka.wire.server;
+
+import io.ostraka.core.bson.Bytes;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.wire.message.ClusterProtocol;
+import io.ostraka.wire.message.FrameDecoder;
+import io.ostraka.wire.message.Incoming;
+import io.ostraka.wire.message.Message;
+import io.ostraka.wire.message.OpCode;
+import io.ostraka.wire.transport.FrameBounds;
+import io.ostraka.wire.transport.FrameException;
+import io.ostraka.wire.transport.Link;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Optional;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** Reads one request within the memory budget, and holds its reservations until the reply has been sent. */
+@NullMarked
+final class IncomingRequest implements AutoCloseable {
+    private static final int OP_CODE_OFFSET = 12;
+    private static final int UNCOMPRESSED_SIZE_OFFSET = 20;
+
+    /** After the header, flags, section kind, document length and element type. */
+    private static final int COMMAND_NAME_OFFSET = 26;
+
+    private static final byte[] RAFT = (ClusterProtocol.RAFT + "\0").getBytes(StandardCharsets.US_ASCII);
+
+    /** How long a sender may hold a reservation for an incomplete request while other requests wait. */
+    private static final long STALLED_NANOS = 15_000_000_000L;
+
+    private final MemoryBudget.Use use;
+    private final MemoryBudget.Reservation reservation;
+    private final RequestMemory memory;
+    private final WireServer server;
+    private final long timeoutNanos;
+    private volatile long admittedNanos;
+    private boolean rejected;
+
+    /** A multiplexed connection never waits, since that would delay its other requests; the sender retries. */
+    IncomingRequest(WireServer server, boolean internal, boolean multiplexed) {
+        this.server = server;
+        use = internal ? MemoryBudget.Use.CLUSTER_REQUESTS : MemoryBudget.Use.CLIENT_REQUESTS;
+        reservation = MemoryBudget.HEAP.open(use);
+        memory = new RequestMemory(MemoryBudget.HEAP, server.clock());
+        timeoutNanos = multiplexed ? 0 : RequestMemory.WAIT_TIMEOUT_NANOS;
+    }
+
+    RequestMemory memory() {
+        return memory;
+    }
+
+    /** Returns the next request, or empty when the other end has closed. */
+    Optional<Incoming> read(Link link) throws IOException {
+        byte[] frame = link.receive(this::admit);
+        if (frame == null) {
+            return Optional.empty();
+        }
+        server.counters().received(frame.length);
+        boolean admitted = !rejected && (!isCompressed(frame) || admit(frame));
+        admittedNanos = 0;
+        if (admitted) {
+            return Optional.of(FrameDecoder.decode(frame));
+        }
+        if (!isCompressed(frame) && (Bytes.getInt(frame, FrameBounds.HEADER) & Message.MORE_TO_COME) != 0) {
+            throw new FrameException("no memory for an unacknowledged write");
+        }
+        CommandException error = RequestMemory.exhausted("receive a request", size(frame));
+        if (use == MemoryBudget.Use.CLUSTER_REQUESTS) {
+            error = error.with(new BsonDocument(ClusterProtocol.NOT_ADMITTED, BsonBoolean.TRUE));
+        }
+        // Whether a compressed request expects a reply is unknown, so its connection is closed.
+        return Optional.of(new Incoming.Wrong(Bytes.getInt(frame, 4), error, false, isCompressed(frame)));
+    }
+
+    private boolean admit(byte[] start) {
+        int size = size(start);
+        if (size > RequestMemory.EXEMPT_BYTES && !isReplication(start)) {
+            rejected = !reservation.growTo(RequestMemory.COPIES * size, server.clock(), timeoutNanos, () -> {});
+            admittedNanos = rejected ? 0 : server.nanos() | 1;
+        }
+        return !rejected;
+    }
+
+    /** Writes hold memory until they have replicated. Raft limits itself to one message per member. */
+    private boolean isReplication(byte[] start) {
+        int end = COMMAND_NAME_OFFSET + RAFT.length;
+        return use == MemoryBudget.Use.CLUSTER_REQUESTS
+                && start.length >= end
+                && Arrays.equals(start, COMMAND_NAME_OFFSET, end, RAFT, 0, RAFT.length);
+    }
+
+    private static boolean isCompressed(byte[] start) {
+        return Bytes.getInt(start, OP_CODE_OFFSET) == OpCode.COMPRESSED
+                && start.length >= UNCOMPRESSED_SIZE_OFFSET + Integer.BYTES;
+    }
+
+    private static int size(byte[] start) {
+        int length = Bytes.getInt(start, 0);
+        return isCompressed(start)
+                ? Math.max(
+                        length, Math.min(Bytes.getInt(start, UNCOMPRESSED_SIZE_OFFSET), FrameBounds.DEFAULT.maxBytes()))
+                : length;
+    }
+
+    /** Whether a peer that is slow to send the request or to read the reply is keeping other requests waiting. */
+    boolean stallsOthers(long sendingSinceNanos) {
+        long since = admittedNanos != 0 ? admittedNanos : sendingSinceNanos;
+        return since != 0
+                && server.nanos() - since > STALLED_NANOS
+                && (reservation.isContended() || memory.isContended());
+    }
+
+    @Override
+    public void close() {
+        memory.close();
+        reservation.close();
+    }
+}
