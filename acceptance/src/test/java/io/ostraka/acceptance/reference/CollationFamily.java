@@ -22,6 +22,12 @@ final class CollationFamily implements Family {
                                 () -> random.word(
                                         "strength:1 strength:2 strength:3 strength:4 strength:5 caseLevel:true caseFirst:'upper' caseFirst:'lower' caseFirst:'off' numericOrdering:true alternate:'shifted' maxVariable:'space' backwards:true normalization:true"))
                         + "}";
+        if (collation.matches(".*strength:[12].*")) {
+            // These options need a higher strength.
+            collation = collation
+                    .replaceAll("caseFirst:'\\w+'|backwards:true", "normalization:false")
+                    .replaceAll("fr_CA|da", "en");
+        }
         String condition = random.pick(
                 "{" + random.word("$eq $ne $gt $lte") + ": " + value(random) + "}",
                 "{" + random.word("$in $nin $all") + ": " + random.array(1, 2, () -> value(random)) + "}");
@@ -30,7 +36,7 @@ final class CollationFamily implements Family {
                     "$pull: {l: " + condition,
                     "$addToSet: {l: " + value(random),
                     "$max: {s: " + value(random),
-                    "$push: {l: {$each: [], $sort: 1}");
+                    "$push: {l: {$each: ['b'], $sort: 1}");
             return Case.of(
                             documents,
                             Draw.document(

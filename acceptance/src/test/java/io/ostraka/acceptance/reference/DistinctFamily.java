@@ -1,9 +1,11 @@
 package io.ostraka.acceptance.reference;
 
+import java.util.Optional;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonNumber;
+import org.bson.BsonUndefined;
 import org.bson.BsonValue;
 
 /** The distinct command. */
@@ -37,5 +39,19 @@ final class DistinctFamily implements Family {
             document.replaceAll((name, field) -> withDoubles(field));
         }
         return value instanceof BsonNumber number ? new BsonDouble(number.doubleValue() + 0.0) : value;
+    }
+
+    /** With an index, MongoDB returns the keys of missing fields and empty arrays, which it omits without one. */
+    @Override
+    public Optional<String> intentional(Difference difference) {
+        if (difference.kind() != Difference.Kind.VALUE
+                || !difference.input().setup().toString().contains("createIndexes")) {
+            return Optional.empty();
+        }
+        BsonArray actual = difference.ostraka().replies().getLast().getArray("values");
+        BsonArray expected =
+                difference.mongodb().replies().getLast().getArray("values").clone();
+        expected.removeIf(value -> (value.isNull() || value instanceof BsonUndefined) && !actual.contains(value));
+        return Outcome.identical(expected, actual) ? Optional.of("distinct on an indexed field") : Optional.empty();
     }
 }

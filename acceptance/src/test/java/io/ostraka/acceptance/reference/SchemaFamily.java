@@ -6,7 +6,8 @@ import java.util.function.Supplier;
 final class SchemaFamily implements Family {
     @Override
     public Case generate(Draw random, Draw shared) {
-        String schema = random.percent(75) ? "{properties: {a: " + schema(random, 2) + "}}" : schema(random, 2);
+        // The root has no combinators: {not: {maxProperties: 2}} there crashes MongoDB 8.0.23.
+        String schema = random.percent(85) ? "{properties: {a: " + schema(random, 2) + "}}" : schema(random, 0);
         return Case.of(
                 Documents.collection(shared, 24), Draw.document("{find: '@coll', filter: {$jsonSchema: %s}}", schema));
     }

@@ -61,7 +61,7 @@ public final class QueryWords {
     public static FindQuery of(RawDocument filter, RawDocument sort, Optional<BsonValue> hint, Variables variables) {
         Filter parsed = FilterParser.parse(filter.toBson(), variables);
         boolean natural = "$natural".equals(sort.firstName());
-        boolean backwards = natural && sort.get("$natural").asNumber().intValue() < 0;
+        boolean backwards = natural && SortPattern.naturalDirection(sort) < 0;
         Optional<RawDocument> wanted = natural && hint.isEmpty() ? Optional.of(sort) : hint.map(QueryWords::hint);
         return new FindQuery(parsed, SortPattern.parse(sort), Optional.empty(), 0, 0, wanted, backwards, false);
     }

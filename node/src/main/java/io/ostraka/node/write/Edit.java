@@ -34,6 +34,13 @@ public interface Edit {
         return false;
     }
 
+    /** Whether a result of {@link #apply} is written. A replacement is, even with equal bytes, unless it returned its input. */
+    @SuppressWarnings("ReferenceEquality")
+    default boolean modifies(RawDocument before, Optional<RawDocument> after) {
+        return after.isEmpty()
+                || (replaces() ? after.get() != before : !after.get().equals(before));
+    }
+
     /** One that puts whole documents in place, or changes those there are. */
     static Edit of(UnaryOperator<RawDocument> change, boolean replaces) {
         return of(change, replaces, RawDocument.EMPTY);

@@ -212,7 +212,7 @@ final class EditBatch {
         if (!staysHere(collection, before, after)) {
             return Optional.empty();
         }
-        if (after.equals(Optional.of(before))) {
+        if (!edit.modifies(before, after)) {
             Editor.Outcome same = new Editor.Outcome(1, 0, Optional.empty(), Optional.of(before), after);
             recorded.idle(place, same);
             return Optional.of(same);

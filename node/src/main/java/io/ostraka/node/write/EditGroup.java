@@ -284,7 +284,7 @@ final class EditGroup {
         matched++;
         lastBefore = Optional.of(before);
         lastAfter = after;
-        if (after.isEmpty() || !after.get().equals(before)) {
+        if (edit.modifies(before, after)) {
             after.ifPresent(document -> parts.validators().check(collection, before, document));
             edited.add(new Edited(
                     id,

@@ -310,11 +310,7 @@ final class TransactionWriter {
         checkOwned(collection, keyBefore);
         Optional<RawDocument> after = edit.applyIn(collection, before);
         Editor.Outcome outcome = new Editor.Outcome(
-                1,
-                after.isEmpty() || !after.get().equals(before) ? 1 : 0,
-                Optional.empty(),
-                Optional.of(before),
-                after);
+                1, edit.modifies(before, after) ? 1 : 0, Optional.empty(), Optional.of(before), after);
         if (outcome.modified() == 0) {
             return outcome;
         }

@@ -73,7 +73,7 @@ public final class DistinctValues {
                 add(element);
             } else if (path.index(part + 1) == i) {
                 at(element, part + 1);
-            } else if (element.isDocument()) {
+            } else if (element.isDocument() && path.index(part + 1) < 0) {
                 walk(element.document(), part + 1);
             }
         }

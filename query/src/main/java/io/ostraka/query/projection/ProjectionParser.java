@@ -1,7 +1,5 @@
 package io.ostraka.query.projection;
 
-import static io.ostraka.core.error.ErrorCode.ADD_FIELDS_BAD_PATH;
-import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.EXCLUSION_IN_INCLUSION;
 import static io.ostraka.core.error.ErrorCode.INCLUSION_IN_EXCLUSION;
 import static io.ostraka.core.error.ErrorCode.PATH_COLLISION;
@@ -14,6 +12,8 @@ import static io.ostraka.core.error.ErrorCode.SEVERAL_POSITIONALS;
 import static io.ostraka.core.error.ErrorCode.SLICE_INVALID;
 import static io.ostraka.core.error.ErrorCode.UNKNOWN_IN_PROJECTION;
 
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.ExpressionParser;
 import io.ostraka.query.expression.Variables;
@@ -36,7 +36,7 @@ final class ProjectionParser {
     private final Variables variables;
     private final Map<String, Object> tree = new LinkedHashMap<>();
     private Mode mode;
-    private String decidedBy;
+    private boolean sliced;
     private int positionals;
     private int elementMatches;
 
@@ -59,13 +59,14 @@ final class ProjectionParser {
     }
 
     static Projection addFields(String stage, BsonDocument document, Variables variables) {
-        if (document.isEmpty()) {
-            throw ADD_FIELDS_BAD_PATH.because(
-                    "Invalid %s :: caused by :: specification must have at least one field", stage);
-        }
+
         ProjectionParser parser = new ProjectionParser(false, true, variables);
         parser.mode = Mode.EXCLUSION;
-        document.forEach((name, value) -> parser.field(name, value));
+        try {
+            document.forEach(parser::field);
+        } catch (CommandException e) {
+            throw ErrorCode.location(e.number(), "Invalid %s :: caused by :: %s", stage, e.getMessage());
+        }
         return new Projection(Mode.EXCLUSION, branch(parser.tree), document);
     }
 
@@ -76,7 +77,7 @@ final class ProjectionParser {
         if (parser.mode == null) {
             boolean idKept = id && !(document.get("_id").isBoolean() || Values.isNumber(document.get("_id")))
                     || id && Values.isTrue(document.get("_id"));
-            parser.mode = idKept ? Mode.INCLUSION : Mode.EXCLUSION;
+            parser.mode = idKept || (parser.elementMatches > 0 && !parser.sliced) ? Mode.INCLUSION : Mode.EXCLUSION;
         }
         if (parser.mode == Mode.INCLUSION) {
             if (!parser.tree.containsKey("_id")) {
@@ -119,16 +120,12 @@ final class ProjectionParser {
         boolean flag = !adding && (value.isBoolean() || Values.isNumber(value));
         if (!flag) {
             computed(name, value);
-        } else if (Values.isTrue(value)) {
-            if (!name.equals("_id")) {
-                decide(Mode.INCLUSION, name);
-            }
-            put(name, new Projection.Keep());
         } else {
+            boolean kept = Values.isTrue(value);
+            put(name, kept ? new Projection.Keep() : new Projection.Drop());
             if (!name.equals("_id")) {
-                decide(Mode.EXCLUSION, name);
+                decide(kept ? Mode.INCLUSION : Mode.EXCLUSION, name);
             }
-            put(name, new Projection.Drop());
         }
     }
 
@@ -143,17 +140,17 @@ final class ProjectionParser {
         }
         String first = value.getFirstKey();
         if (find && first.equals("$slice") && isFindSlice(value.get(first))) {
+            sliced = true;
             put(name, slice(value.get(first)));
             return;
         }
         if (find && first.equals("$elemMatch")) {
             if (!value.get(first).isDocument()) {
-                throw BAD_VALUE.because("elemMatch: Invalid argument, object required");
+                throw ErrorCode.location(31274, "elemMatch: Invalid argument, object required");
             }
             if (name.contains(".")) {
-                throw BAD_VALUE.because("Cannot use $elemMatch projection on a nested field");
+                throw ErrorCode.location(31275, "Cannot use $elemMatch projection on a nested field");
             }
-            decide(Mode.INCLUSION, name);
             chooses(name, false);
             put(name, new Projection.FirstMatch(FilterParser.parse(new BsonDocument(name, value), variables)));
             return;
@@ -163,6 +160,13 @@ final class ProjectionParser {
             return;
         }
         if (first.startsWith("$")) {
+            if (adding && value.size() > 1) {
+                throw ErrorCode.location(
+                        40181,
+                        "an expression specification must contain exactly one field, the name of the expression. Found %d fields in %s",
+                        value.size(),
+                        Values.show(value));
+            }
             boolean script = first.equals("$function"); // refused with its reason
             if (!adding && !script && !ExpressionParser.knows(first)) {
                 throw UNKNOWN_IN_PROJECTION.because("Unknown expression %s", first);
@@ -186,6 +190,15 @@ final class ProjectionParser {
     }
 
     private void computed(String name, BsonValue value) {
+        if (!adding && mode == Mode.EXCLUSION) {
+            throw value.isDocument()
+                    ? ErrorCode.location(31252, "Cannot use expression other than $meta in exclusion projection")
+                    : ErrorCode.location(
+                            31310,
+                            "Cannot use an expression %s: %s in an exclusion projection",
+                            name,
+                            Values.show(value));
+        }
         if (!adding) {
             decide(Mode.INCLUSION, name);
         }
@@ -223,16 +236,13 @@ final class ProjectionParser {
     private void decide(Mode wanted, String name) {
         if (mode == null) {
             mode = wanted;
-            decidedBy = name;
+
         } else if (mode != wanted) {
             if (wanted == Mode.INCLUSION) {
                 throw (name.endsWith(".$") ? POSITIONAL_IN_EXCLUSION : INCLUSION_IN_EXCLUSION)
-                        .because(
-                                "Cannot do inclusion on field %s in exclusion projection, which '%s' makes it",
-                                name, decidedBy);
+                        .because("Cannot do inclusion on field %s in exclusion projection", name);
             }
-            throw EXCLUSION_IN_INCLUSION.because(
-                    "Cannot do exclusion on field %s in inclusion projection, which '%s' makes it", name, decidedBy);
+            throw EXCLUSION_IN_INCLUSION.because("Cannot do exclusion on field %s in inclusion projection", name);
         }
     }
 
@@ -243,14 +253,16 @@ final class ProjectionParser {
         for (int i = 0; i < path.length() - 1; i++) {
             Object below = level.computeIfAbsent(path.part(i), _ -> new LinkedHashMap<String, Object>());
             if (!(below instanceof Map<?, ?>)) {
-                throw PATH_COLLISION_AT.because(
+                throw ErrorCode.location(
+                        adding ? 40176 : PATH_COLLISION_AT.number(),
                         "Path collision at %s remaining portion %s",
-                        path.text(), path.from(i + 1).text());
+                        path.text(),
+                        path.from(i + 1).text());
             }
             level = (Map<String, Object>) below;
         }
         if (level.putIfAbsent(path.last(), node) != null) {
-            throw PATH_COLLISION.because("Path collision at %s", path.text());
+            throw ErrorCode.location(adding ? 40176 : PATH_COLLISION.number(), "Path collision at %s", path.text());
         }
     }
 }

@@ -3,6 +3,7 @@ package io.ostraka.query.projection;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Scope;
@@ -27,7 +28,9 @@ public final class Projector {
     private final Projection projection;
     private final RunContext context;
     private final Map<Node, DocumentTest> matchers = new IdentityHashMap<>();
-    private final Map<Node, ArrayPosition> positions = new IdentityHashMap<>();
+    private Positional positional;
+
+    private record Positional(FieldPath path, ArrayPosition position) {}
 
     private Projector(Projection projection, Filter filter, RunContext context) {
         this.projection = projection;
@@ -48,7 +51,8 @@ public final class Projector {
                 case Projection.FirstMatch(var elements) ->
                     matchers.put(node, FilterCompiler.compile(elements, context));
                 case Projection.Positional _ ->
-                    positions.put(node, ArrayPosition.of(filter, FieldPath.of(path), context));
+                    positional =
+                            new Positional(FieldPath.of(path), ArrayPosition.of(filter, FieldPath.of(path), context));
                 case Projection.Keep _, Projection.Drop _, Projection.Computed _, Projection.Slice _ -> {}
             }
         });
@@ -56,18 +60,50 @@ public final class Projector {
 
     public RawDocument apply(RawDocument document) {
         Run run = new Run(document, new RawBuilder(document.size()));
-        run.fields(document, projection.root(), true);
+        run.fields(positional == null ? document : narrowed(document, 0, document), projection.root(), true);
         return run.out.build();
+    }
+
+    /** Reduces the first array on the positional path to the element that the query matched. */
+    private RawDocument narrowed(RawDocument document, int part, RawDocument root) {
+        RawBuilder out = new RawBuilder(document.size());
+        for (RawCursor field = document.cursor(); field.next(); ) {
+            boolean onPath = part < positional.path.length() && field.nameEquals(positional.path.part(part));
+            if (onPath && field.isArray()) {
+                out.openArray(field.name())
+                        .value("0", matchedElement(field.document(), part, root))
+                        .close();
+            } else if (onPath && field.isDocument()) {
+                out.put(field.name(), narrowed(field.document(), part + 1, root));
+            } else {
+                out.element(field);
+            }
+        }
+        return out.build();
+    }
+
+    private RawCursor matchedElement(RawDocument array, int part, RawDocument root) {
+        int at = positional.position.in(root);
+        if (at < 0) {
+            throw ErrorCode.POSITIONAL_WITHOUT_MATCH.because(
+                    "Executor error during find command :: caused by :: positional operator '.$' couldn't find a"
+                            + " matching element in the array");
+        }
+        RawCursor element = array.find(Integer.toString(at));
+        if (element == null || (part + 1 < positional.path.length() && !element.isDocument() && !element.isArray())) {
+            throw ErrorCode.location(51247, "positional operator '.$' element mismatch");
+        }
+        return element;
     }
 
     /** One document's projection. */
     private final class Run {
-        private final RawDocument root;
+
         private final Scope scope;
         private final RawBuilder out;
 
         private Run(RawDocument root, RawBuilder out) {
-            this.root = root;
+
             this.scope = new Scope(root, context);
             this.out = out;
         }
@@ -89,7 +125,7 @@ public final class Projector {
                 }
                 Node node = branch.fields().get(name);
                 // Computed fields of an inclusion come after the kept ones, in the projection's order.
-                if (node instanceof Projection.Computed && !keepsOthers()) {
+                if ((node instanceof Projection.Computed || node instanceof Projection.FirstMatch) && !keepsOthers()) {
                     continue;
                 }
                 seen.add(name);
@@ -100,6 +136,13 @@ public final class Projector {
                     putMissing(name, node);
                 }
             });
+            if (top && !keepsOthers() && !matchers.isEmpty()) {
+                branch.fields().forEach((name, node) -> {
+                    if (node instanceof Projection.FirstMatch && document.find(name) instanceof RawCursor array) {
+                        put(name, array, node);
+                    }
+                });
+            }
         }
 
         private String nameIn(RawCursor element, Branch branch) {
@@ -117,12 +160,12 @@ public final class Projector {
 
         private void put(String name, RawCursor element, Node node) {
             switch (node) {
-                case Projection.Keep _ -> out.element(element);
+                case Projection.Keep _, Projection.Positional _ -> out.element(element);
                 case Projection.Drop _ -> {}
                 case Projection.Computed(var expression) -> computed(name, Evaluator.evaluate(expression, scope));
                 case Projection.Slice slice -> slice(name, element, slice);
                 case Projection.FirstMatch _ -> firstMatch(name, element, matchers.get(node));
-                case Projection.Positional _ -> positional(name, element, positions.get(node));
+
                 case Branch below -> branch(name, element, below);
             }
         }
@@ -218,22 +261,6 @@ public final class Projector {
                     return;
                 }
             }
-        }
-
-        private void positional(String name, RawCursor element, ArrayPosition position) {
-            if (!element.isArray()) {
-                out.element(element);
-                return;
-            }
-            int at = position.in(root);
-            if (at < 0) {
-                throw io.ostraka.core.error.ErrorCode.POSITIONAL_WITHOUT_MATCH.because(
-                        "Executor error during find command :: caused by :: positional operator '.$' couldn't find a"
-                                + " matching element in the array");
-            }
-            out.openArray(name)
-                    .value("0", element.document().find(Integer.toString(at)))
-                    .close();
         }
     }
 

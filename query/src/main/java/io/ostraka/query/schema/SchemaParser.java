@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.query.regex.Pattern;
 import io.ostraka.query.schema.Schema.Count;
 import io.ostraka.query.schema.Schema.End;
@@ -173,7 +174,8 @@ public final class SchemaParser {
             throw wrongType(keyword, "an array");
         }
         if (argument.asArray().isEmpty()) {
-            throw FAILED_TO_PARSE.because("$jsonSchema keyword '%s' cannot be an empty array", keyword);
+            throw (keyword.endsWith("Of") ? ErrorCode.BAD_VALUE : FAILED_TO_PARSE)
+                    .because("$jsonSchema keyword '%s' cannot be an empty array", keyword);
         }
         return argument.asArray().getValues();
     }

@@ -8,6 +8,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.KeyStringBuilder;
 import io.ostraka.core.path.FieldPath;
@@ -65,12 +66,7 @@ public record SortPattern(List<Part> parts) {
                 throw SORT_DIRECTION_INVALID.because("Illegal key in $sort specification: %s", name);
             }
             FieldPath path = FieldPath.of(name);
-            if (path.hasEmptyPart()) {
-                throw BAD_VALUE.because("FieldPath field names may not be empty strings: '%s'", name);
-            }
-            if (name.startsWith("$")) {
-                throw BAD_VALUE.because("Field names in a sort may not start with '$': %s", name);
-            }
+            checkPath(path);
             parts.add(new Part(path, direction(value)));
         }
         if (natural && !parts.isEmpty()) {
@@ -80,6 +76,21 @@ public record SortPattern(List<Part> parts) {
             throw BAD_VALUE.because("too many compound keys");
         }
         return new SortPattern(parts);
+    }
+
+    private static void checkPath(FieldPath path) {
+        if (path.text().isEmpty()) {
+            throw ErrorCode.location(40352, "FieldPath cannot be constructed with empty string");
+        }
+        if (path.last().isEmpty()) {
+            throw ErrorCode.location(40353, "FieldPath must not end with a '.'.");
+        }
+        if (path.hasEmptyPart()) {
+            throw ErrorCode.location(15998, "FieldPath field names may not be empty strings: '%s'", path);
+        }
+        if (path.text().startsWith("$")) {
+            throw ErrorCode.location(16410, "FieldPath field names may not start with '$': %s", path);
+        }
     }
 
     private static Part metadata(BsonValue word) {
@@ -111,7 +122,10 @@ public record SortPattern(List<Part> parts) {
 
     /** True for descending. */
     private static boolean direction(BsonValue value) {
-        if (!Values.isNumber(value) || Math.abs(Values.toDouble(value)) != 1) {
+        if (!Values.isNumber(value)) {
+            throw ErrorCode.location(15974, "Illegal key in $sort specification: %s", Values.show(value));
+        }
+        if (Math.abs((long) Values.toDouble(value)) != 1) {
             throw SORT_DIRECTION_INVALID.because("$sort key ordering must be 1 (for ascending) or -1 (for descending)");
         }
         return Values.toDouble(value) < 0;

@@ -116,18 +116,26 @@ public record TextQuery(String search, Optional<String> language, boolean caseSe
         public Optional<Double> score(RawDocument document) {
             Set<String> phrasesLeft = new HashSet<>(parts.phrases);
             boolean[] refused = new boolean[1];
+            boolean[] found = new boolean[1];
             Map<String, Double> scores = new HashMap<>();
             rules.read(document, (text, weight, language) -> {
                 String seen = parts.phrases.isEmpty() && parts.refusedPhrases.isEmpty() ? "" : seen(text);
                 phrasesLeft.removeIf(seen::contains);
                 refused[0] |= parts.refusedPhrases.stream().anyMatch(seen::contains);
-                List<Words.Word> words = byLanguage
-                        .computeIfAbsent(Language.of(language).orElse(Language.NONE), Words::new)
-                        .of(text, care());
+                Words tokenizer =
+                        byLanguage.computeIfAbsent(Language.of(language).orElse(Language.NONE), Words::new);
+                List<Words.Word> words = tokenizer.of(text, care());
                 refused[0] |= words.stream().anyMatch(word -> parts.refused.contains(word.stem()));
-                TextScore.add(words, weight, parts.words, scores);
+                found[0] |= words.stream().anyMatch(word -> parts.words.contains(word.stem()));
+                // Sensitivity decides whether a document matches, but never changes its score.
+                TextScore.add(
+                        text,
+                        caseSensitive || diacriticSensitive ? tokenizer.of(text, Words.Care.NONE) : words,
+                        weight,
+                        parts.stems,
+                        scores);
             });
-            if (refused[0] || !phrasesLeft.isEmpty() || scores.isEmpty()) {
+            if (refused[0] || !phrasesLeft.isEmpty() || !found[0] || scores.isEmpty()) {
                 return Optional.empty();
             }
             return Optional.of(

@@ -7,22 +7,21 @@ import java.util.Set;
 
 /**
  * How much words of a text say: the more, the more often one stands there, each time half as much, and the fewer others
- * there are; a word that is its own stem a tenth more.
+ * there are; a stem that is the whole text a tenth more.
  */
 final class TextScore {
-    private static final double OWN_STEM = 1.1;
+    private static final double WHOLE_TEXT = 1.1;
 
     private static final class Count {
         private int count;
         private double weight;
         private double next = 1;
-        private boolean ownStem;
     }
 
     private TextScore() {}
 
     /** Adds the scores of some stems in one text to what they have. */
-    static void add(List<Words.Word> words, int weight, Set<String> stems, Map<String, Double> scores) {
+    static void add(String text, List<Words.Word> words, int weight, Set<String> stems, Map<String, Double> scores) {
         Map<String, Count> counts = new HashMap<>();
         for (Words.Word word : words) {
             if (stems.contains(word.stem())) {
@@ -30,12 +29,11 @@ final class TextScore {
                 count.count++;
                 count.weight += count.next;
                 count.next /= 2;
-                count.ownStem |= word.written().equals(word.stem());
             }
         }
         counts.forEach((stem, count) -> {
             double share = 0.5 * count.count / words.size() + 0.5;
-            double score = weight * count.weight * share * (count.ownStem ? OWN_STEM : 1);
+            double score = weight * count.weight * share * (text.equalsIgnoreCase(stem) ? WHOLE_TEXT : 1);
             scores.merge(stem, score, Double::sum);
         });
     }

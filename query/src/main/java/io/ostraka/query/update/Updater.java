@@ -67,7 +67,8 @@ public final class Updater {
             case Update.Stages(var stages) ->
                 idFirst(withId(Pipeline.applyToOne(stages, document, context.run()), document.get("_id")));
         };
-        if (after.equals(document)) {
+        // As in MongoDB, a replacement is a no-op only if it is identical as sent, including _id.
+        if (document.equals(update instanceof Update.Replacement(var replacement) ? replacement : after)) {
             return Optional.empty();
         }
         refuseOtherId(document, after);

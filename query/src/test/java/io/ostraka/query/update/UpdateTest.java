@@ -138,7 +138,7 @@ class UpdateTest {
                 "{$set: {'l.$[x]': 1}}|2",
                 "{$rename: {a: 'a'}}|2",
                 "{$currentDate: {a: 1}}|2",
-                "{$push: {l: {$each: 1}}}|14",
+                "{$push: {l: {$each: 1}}}|2",
                 "{$inc: {big: 1}}|2"
             })
     void refusesWithTheOperatorsError(String update, int code) {

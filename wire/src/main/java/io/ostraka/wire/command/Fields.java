@@ -5,7 +5,6 @@ import static io.ostraka.core.error.ErrorCode.IDL_DUPLICATE_FIELD;
 import static io.ostraka.core.error.ErrorCode.IDL_FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.IDL_UNKNOWN_FIELD;
 import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
-import static io.ostraka.core.error.ErrorCode.NEGATIVE_VALUE;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.core.bson.RawCursor;
@@ -297,11 +296,19 @@ public final class Fields {
         return OptionalLong.of(value.asNumber().longValue());
     }
 
+    /** Any number, without its fraction. */
+    public OptionalLong truncated(String name) {
+        RawCursor cursor = raw(name);
+        boolean fractional =
+                cursor != null && (cursor.type() == BsonType.DOUBLE || cursor.type() == BsonType.DECIMAL128);
+        return fractional ? OptionalLong.of((long) number(name).orElseThrow()) : wholeNumber(name);
+    }
+
     public long wholeNumber(String name, long otherwise) {
         return wholeNumber(name).orElse(otherwise);
     }
 
-    /** A whole number of at least zero that fits an int; 51024 where it is negative. */
+    /** A truncated number of at least zero that fits an int; BadValue where it is negative. */
     public OptionalInt count(String name) {
         OptionalLong value = countLong(name);
         return value.isEmpty()
@@ -309,11 +316,11 @@ public final class Fields {
                 : OptionalInt.of((int) Math.min(Integer.MAX_VALUE, value.getAsLong()));
     }
 
-    /** A whole number of at least zero; 51024 where it is negative. */
+    /** A truncated number of at least zero; BadValue where it is negative. */
     public OptionalLong countLong(String name) {
-        OptionalLong value = wholeNumber(name);
+        OptionalLong value = truncated(name);
         if (value.isPresent() && value.getAsLong() < 0) {
-            throw NEGATIVE_VALUE.because(
+            throw BAD_VALUE.because(
                     "BSON field '%s.%s' value must be >= 0, actual value '%d'", command, name, value.getAsLong());
         }
         return value;

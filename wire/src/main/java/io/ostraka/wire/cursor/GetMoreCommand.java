@@ -1,7 +1,5 @@
 package io.ostraka.wire.cursor;
 
-import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
-
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
@@ -51,7 +49,7 @@ public final class GetMoreCommand implements Command<GetMoreCommand.Request> {
         }
         OptionalInt batchSize = fields.count("batchSize");
         if (batchSize.isPresent() && batchSize.getAsInt() == 0) {
-            throw BAD_VALUE.because("Batch size for getMore must be positive, but received: 0");
+            batchSize = OptionalInt.empty();
         }
         fields.raw("term");
         fields.raw("lastKnownCommittedOpTime");
