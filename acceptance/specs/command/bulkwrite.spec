@@ -51,12 +51,13 @@ when admin { bulkWrite: 1, nsInfo: [{ ns: "a.b" }], ops: [] }
 fails InvalidLength
 when admin { bulkWrite: 1, nsInfo: [{ ns: "a.b" }], ops: [{ insert: 1, document: {} }] }
 fails BadValue
+differs Stricter checks
 when admin { bulkWrite: 1, nsInfo: [{ ns: "a.b" }, { ns: "a.b" }], ops: [{ insert: 0, document: {} }] }
 fails BadValue
 when admin { bulkWrite: 1, nsInfo: [{ ns: "nodot" }], ops: [{ insert: 0, document: {} }] }
 fails InvalidNamespace
 when admin { bulkWrite: 1, nsInfo: [{ ns: "a.b" }], ops: [{ replace: 0, document: {} }] }
-fails FailedToParse
+fails IDLUnknownField
 when admin { bulkWrite: 1, nsInfo: [{ ns: "a.b" }], ops: [{ insert: 0 }] }
 fails IDLFailedToParse
 when admin { bulkWrite: 1, nsInfo: [{ ns: "a.b" }], ops: [{ insert: 0, document: {}, nothing: 1 }] }

@@ -8,6 +8,7 @@ given things
   { _id: 5, a: 1, b: 3 }
 when { createIndexes: "things", indexes: [{ key: { a: -1, b: 1 }, name: "a" }] }
 then { ok: 1 }
+differs distinct on an indexed field
 when { distinct: "things", key: "a" }
 then { values: [1, "x"] }
 when { distinct: "things", key: "a", query: { a: { $gte: 1 } } }
@@ -20,6 +21,7 @@ when { distinct: "things", key: "a" }
 then { values: [null, 1, "x"] }
 when { insert: "things", documents: [{ _id: 7, a: [1, [2], "y"] }, { _id: 8, a: [] }] }
 then { n: 2 }
+differs distinct on an indexed field
 when { distinct: "things", key: "a" }
 then { values: [null, 1, "x", "y", [2]] }
 when { distinct: "missing", key: "a" }

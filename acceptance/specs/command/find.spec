@@ -44,15 +44,15 @@ when { distinct: "nothing", key: "x" }
 then { values: [] }
 
 when { find: "things", skip: -1 }
-fails Location51024
+fails BadValue
 when { find: "things", filter: 5 }
 fails TypeMismatch
 when { find: "things", color: "red" }
 fails IDLUnknownField
 when { find: 5 }
-fails InvalidNamespace
+fails TypeMismatch
 when { count: "things", skip: -1 }
-fails Location51024
+fails BadValue
 when { distinct: "things" }
 fails IDLFailedToParse
 when { getMore: { "$numberLong": "12345" }, collection: "things" }

@@ -7,7 +7,7 @@ fails InvalidIdField
 when { insert: "things", documents: [{ _id: { "$regularExpression": { pattern: "a", options: "" } } }] }
 fails InvalidIdField
 when { insert: "things", documents: [{ _id: { "$undefined": true } }] }
-fails BadValue
+fails InvalidIdField
 when { insert: "things", documents: [{ _id: { $a: 1 } }] }
 fails DollarPrefixedFieldName
 when { insert: "things", documents: [{ _id: null }, { _id: { a: 1 } }] }

@@ -11,6 +11,7 @@ docs
 when { find: "things", filter: { a: 2 }, projection: { _id: 0, a: 1, key: { $meta: "indexKey" } } }
 docs
   { a: 2, key: { a: 2, c: "y" } }
+differs $meta
 when { find: "things", filter: { _id: 2 }, projection: { _id: 1, key: { $meta: "indexKey" } } }
 docs
   { _id: 2, key: { _id: 2 } }
@@ -31,10 +32,11 @@ docs
 when { find: "things", filter: { _id: 1 }, projection: { known: { $gt: [{ $meta: "recordId" }, 0] } }, showRecordId: false }
 docs
   { _id: 1, known: true }
+differs $meta
 when { find: "things", projection: { x: { $meta: "searchScore" } } }
 fails Location17308
 when { find: "things", sort: { x: { $meta: "indexKey" } } }
-fails Location17308
+fails Location31138
 # What documents were sorted by: the value that counted of an array, null for what is missing.
 when { find: "things", sort: { b: -1, a: 1 }, projection: { _id: 1, key: { $meta: "sortKey" } } }
 docs
@@ -46,15 +48,19 @@ docs
 when { aggregate: "things", pipeline: [{ $sort: { c: -1, gone: 1 } }, { $limit: 1 }, { $project: { key: { $meta: "sortKey" } } }], cursor: {} }
 docs
   { _id: 2, key: ["y", null] }
+differs $meta
 when { aggregate: "things", pipeline: [{ $group: { _id: "$a" } }, { $sort: { _id: 1 } }, { $sort: { _id: -1 } }, { $set: { key: { $meta: "sortKey" } } }], cursor: {} }
 docs
   { _id: 2, key: [2] }
   { _id: 1, key: [1] }
+differs $meta
 when { aggregate: "things", pipeline: [{ $facet: { down: [{ $sort: { a: -1 } }, { $project: { key: { $meta: "sortKey" } } }] } }], cursor: {} }
 docs
   { down: [{ _id: 2, key: [2] }, { _id: 1, key: [1] }] }
+differs $meta
 when { find: "things", projection: { key: { $meta: "sortKey" } } }
 fails Location40218
+differs $meta
 when { aggregate: "things", pipeline: [{ $project: { key: { $meta: "sortKey" } } }], cursor: {} }
 fails Location40218
 # The lots of a sample.
@@ -62,5 +68,6 @@ when { aggregate: "things", pipeline: [{ $sample: { size: 5 } }, { $project: { d
 docs any order
   { _id: 1, drawn: true }
   { _id: 2, drawn: true }
+differs $meta
 when { find: "things", projection: { lot: { $meta: "randVal" } } }
 fails Location40218

@@ -19,7 +19,7 @@ when { find: "things", max: { a: 2, b: "z" }, hint: "ab", filter: { a: { $exists
 docs
   { _id: 1, a: 1, b: "x" }
 when { find: "things", min: { a: 2, b: "y" } }
-fails Location51173
+fails NoQueryExecutionPlans
 when { find: "things", min: { a: 2 }, hint: "ab" }
 fails Location51174
 when { find: "things", min: { b: "y", a: 2 }, hint: "ab" }

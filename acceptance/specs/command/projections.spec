@@ -24,7 +24,7 @@ shows
   { l: { $slice: [1, 2] }, a: 1, _id: 0 } -> { a: 1, l: [2, 3] }
   { l: { $slice: [-2, 1] }, a: 1, _id: 0 } -> { a: 1, l: [4] }
   { a: { $slice: 2 }, _id: 0, o: 0, b: 0, l: 0 } -> { a: 1, n: null }
-  { l: { $slice: [1, 0] }, a: 1 } -> fails Location28667
+  { l: { $slice: [1, 0] }, a: 1 } -> fails Location28724
   { l: { $slice: "x" }, a: 1 } -> fails Location28667
   { l: { $elemMatch: { $gt: 2 } }, _id: 0 } -> { l: [3] }
   { o: { $elemMatch: { x: 2 } }, _id: 0 } -> { o: [{ x: 2, y: 2 }] }

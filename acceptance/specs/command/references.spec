@@ -11,7 +11,7 @@ finds
   { l: { $elemMatch: { $id: 8 } } } -> [1]
   { l: { $elemMatch: { $ref: "makers", $id: 9 } } } -> []
   { l: { $elemMatch: { $or: [{ $id: 8 }, { $id: 9 }] } } } -> [1]
-  { $id: 1 } -> fails BadValue
+  { $id: 1 } -> []
 values
   "$m.$id" -> 7
   "$l.$id" -> [7, 8]
@@ -25,7 +25,7 @@ changes
   { m: { $ref: "makers", $id: 7, $db: "d" } } | { $unset: { "m.$db": 1 } } -> { m: { $ref: "makers", $id: 7 } }
   { l: [{ $ref: "makers", $id: 7 }, { $ref: "makers", $id: 8 }] } | { $pull: { l: { $id: 7 } } } -> { l: [{ $ref: "makers", $id: 8 }] }
   { l: [{ $ref: "makers", $id: 7 }, { $ref: "makers", $id: 8 }] } | { $pull: { l: { $ref: "makers", $id: 8 } } } -> { l: [{ $ref: "makers", $id: 7 }] }
-  { a: 1 } | { $set: { "a.$other": 8 } } -> fails DollarPrefixedFieldName
+  { a: 1 } | { $set: { "a.$other": 8 } } -> fails PathNotViable
 
 when { createIndexes: "things", indexes: [{ key: { "m.$id": 1 }, name: "maker" }] }
 then { ok: 1 }

@@ -14,8 +14,8 @@ docs
   { _id: 6, p: 1 }
 # An upsert that cannot be is told, and what is behind it is done or not as in any batch.
 when { update: "things", updates: [{ q: { _id: 7 }, u: { $set: { n: 1 } }, upsert: true }, { q: { _id: 8 }, u: { _id: 9 }, upsert: true }, { q: { _id: 10 }, u: { $set: { n: 1 } }, upsert: true }] }
-then { n: 1, nModified: 0, upserted: [{ index: 0, _id: 7 }], writeErrors: [{ index: 1, code: 66, errmsg: "Performing an update on the path '_id' would modify the immutable field '_id'" }] }
+then { n: 1, nModified: 0, upserted: [{ index: 0, _id: 7 }], writeErrors: [{ index: 1, code: 66, errmsg: "After applying the update, the (immutable) field '_id' was found to have been altered to _id: 9" }] }
 when { update: "things", ordered: false, updates: [{ q: { _id: 11 }, u: { $set: { n: 1 } }, upsert: true }, { q: { _id: 8 }, u: { _id: 9 }, upsert: true }, { q: { _id: 12 }, u: { $set: { n: 1 } }, upsert: true }] }
-then { n: 2, nModified: 0, upserted: [{ index: 0, _id: 11 }, { index: 2, _id: 12 }], writeErrors: [{ index: 1, code: 66, errmsg: "Performing an update on the path '_id' would modify the immutable field '_id'" }] }
+then { n: 2, nModified: 0, upserted: [{ index: 0, _id: 11 }, { index: 2, _id: 12 }], writeErrors: [{ index: 1, code: 66, errmsg: "After applying the update, the (immutable) field '_id' was found to have been altered to _id: 9" }] }
 when { count: "things" }
 then { n: 9 }

@@ -19,9 +19,9 @@ docs
   { _id: 6, n: 6 }
 # An ordered batch ends at the first error, and what is behind it is not done.
 when { update: "things", updates: [{ q: { _id: 1 }, u: { $inc: { n: 1 } } }, { q: { _id: 4 }, u: { $inc: { t: 1 } } }, { q: { _id: 5 }, u: { $inc: { n: 1 } } }] }
-then { n: 1, nModified: 1, writeErrors: [{ index: 1, code: 14, errmsg: "Cannot apply $inc to a value of non-numeric type. The field 't' has type string." }] }
+then { n: 1, nModified: 1, writeErrors: [{ index: 1, code: 14, errmsg: "Cannot apply $inc to a value of non-numeric type. {_id: 4} has the field 't' of non-numeric type string" }] }
 when { update: "things", ordered: false, updates: [{ q: { _id: 1 }, u: { $inc: { n: 1 } } }, { q: { _id: 4 }, u: { $inc: { t: 1 } } }, { q: { _id: 5 }, u: { $inc: { n: 1 } } }, { q: { _id: 2 }, u: { $set: { _id: 7 } } }, { q: { _id: 3 }, u: { $inc: { n: 1 } } }] }
-then { n: 3, nModified: 3, writeErrors: [{ index: 1, code: 14, errmsg: "Cannot apply $inc to a value of non-numeric type. The field 't' has type string." }, { index: 3, code: 66, errmsg: "Performing an update on the path '_id' would modify the immutable field '_id'" }] }
+then { n: 3, nModified: 3, writeErrors: [{ index: 1, code: 14, errmsg: "Cannot apply $inc to a value of non-numeric type. {_id: 4} has the field 't' of non-numeric type string" }, { index: 3, code: 66, errmsg: "Performing an update on the path '_id' would modify the immutable field '_id'" }] }
 when { find: "things", sort: { _id: 1 }, projection: { n: 1 } }
 docs
   { _id: 1, n: 22 }

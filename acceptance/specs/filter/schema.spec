@@ -165,6 +165,7 @@ when { find: "things", filter: { $jsonSchema: { exclusiveMinimum: true } } }
 fails FailedToParse
 when { find: "things", filter: { $jsonSchema: { enum: [1, 1.0] } } }
 fails FailedToParse
+differs Stricter checks
 when { find: "things", filter: { $jsonSchema: { pattern: "(" } } }
 fails Location51091
 when { find: "things", filter: { a: { $jsonSchema: {} } } }

@@ -104,7 +104,7 @@ finds
 finds
   { "v.a": 5 } -> [15, 16]
   { "v.a": null } -> [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 17, 18, 19, 20, 21, 22, 23]
-  { "v.0": 5 } -> [12, 13]
+  { "v.0": 5 } -> [12]
   { "v.0": [5, 7] } -> [13]
   { "v.0.0": 5 } -> [13]
   { "v.1.b": 1 } -> [16]
@@ -130,7 +130,7 @@ finds
   { v: { $not: 5 } } -> fails BadValue
   { v: { $not: {} } } -> fails BadValue
   { v: { $elemMatch: 5 } } -> fails BadValue
-  { v: { $bitsAllSet: -1 } } -> fails BadValue
+  { v: { $bitsAllSet: -1 } } -> fails FailedToParse
   { v: { $bitsAllSet: "a" } } -> fails BadValue
   { v: { $regex: 5 } } -> fails BadValue
   { v: { $options: "i" } } -> fails BadValue

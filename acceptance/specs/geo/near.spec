@@ -54,9 +54,11 @@ when { find: "places", filter: { p: { $near: [0, 0], $maxDistance: 1, $minDistan
 docs
   { _id: 5 }
   { _id: 2 }
+differs Geospatial indexes
 when { find: "places", filter: { p: { $nearSphere: [-179, 0], $maxDistance: 0.04 } }, projection: { _id: 1 } }
 docs
   { _id: 6 }
+differs Geospatial indexes
 when { aggregate: "places", pipeline: [{ $geoNear: { near: { type: "Point", coordinates: [0, 0] }, distanceField: "at.d", maxDistance: 400000, includeLocs: "at.loc", distanceMultiplier: 0.001, query: { k: 1 } } }, { $project: { d: { $round: ["$at.d", 3] }, loc: "$at.loc" } }], cursor: {} }
 docs
   { _id: 1, d: 0.0, loc: { type: "Point", coordinates: [0, 0] } }
@@ -69,6 +71,7 @@ when { aggregate: "places", pipeline: [{ $geoNear: { near: [0, 0], distanceField
 docs
   { _id: 5, d: 0.5 }
   { _id: 2, d: 1.0 }
+differs Geospatial indexes
 when { aggregate: "places", pipeline: [{ $geoNear: { near: { type: "Point", coordinates: [0, 0] }, distanceField: "d", minDistance: 1 } }, { $group: { _id: "$k", first: { $first: "$_id" } } }, { $sort: { _id: 1 } }], cursor: {} }
 docs
   { _id: 1, first: 3 }
@@ -91,13 +94,13 @@ fails BadValue
 when { aggregate: "places", pipeline: [{ $match: { p: { $near: [0, 0] } } }], cursor: {} }
 fails Location5626500
 when { aggregate: "places", pipeline: [{ $match: { k: 1 } }, { $geoNear: { near: [0, 0], distanceField: "d" } }], cursor: {} }
-fails Location40602
+fails Location40603
 when { aggregate: "places", pipeline: [{ $geoNear: { near: [0, 0] } }], cursor: {} }
-fails Location16605
+fails Location25278
 when { aggregate: "places", pipeline: [{ $geoNear: { distanceField: "d" } }], cursor: {} }
-fails TypeMismatch
+fails Location5860400
 when { aggregate: "places", pipeline: [{ $geoNear: { near: [0, 0], distanceField: "d", limit: 5 } }], cursor: {} }
-fails FailedToParse
+fails Location50858
 when { aggregate: "places", pipeline: [{ $geoNear: { near: [0, 0], distanceField: "d", maxDistance: "x" } }], cursor: {} }
 fails TypeMismatch
 when { aggregate: "places", pipeline: [{ $facet: { a: [{ $geoNear: { near: [0, 0], distanceField: "d" } }] } }], cursor: {} }

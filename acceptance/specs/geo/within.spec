@@ -12,7 +12,7 @@ given places
   { _id: 9, loc: { type: "GeometryCollection", geometries: [{ type: "Point", coordinates: [1, 2] }, { type: "LineString", coordinates: [[2, 2], [3, 2]] }] } }
   { _id: 10, loc: null }
   { _id: 11 }
-  { _id: 12, loc: [[1, 1], [40, 40]] }
+  { _id: 12, loc: [{ type: "Point", coordinates: [1, 1] }, { type: "Point", coordinates: [40, 40] }] }
   { _id: 13, a: [{ loc: [5, 5] }, { loc: [50, 5] }] }
   { _id: 14, loc: { type: "Polygon", coordinates: [[[-1, -1], [11, -1], [11, 11], [-1, 11], [-1, -1]], [[1, 1], [1, 9], [9, 9], [9, 1], [1, 1]]] } }
 when { find: "places", filter: { loc: { $geoWithin: { $geometry: { type: "Polygon", coordinates: [[[0, 0], [10, 0], [10, 10], [0, 10], [0, 0]]] } } } }, projection: { _id: 1 }, sort: { _id: 1 } }
@@ -150,5 +150,6 @@ when { createIndexes: "places", indexes: [{ key: { loc: "2dsphere" }, name: "x",
 fails CannotCreateIndex
 when { createIndexes: "places", indexes: [{ key: { loc: "2dsphere", b: "2d" }, name: "x" }] }
 fails CannotCreateIndex
+differs Stricter checks
 when { createIndexes: "places", indexes: [{ key: { b: 1 }, name: "x", bits: 5 }] }
 fails InvalidIndexSpecificationOption

@@ -15,7 +15,7 @@ docs
   { _id: 2, subject: "Coffee Shopping", k: 2, score: 0.75 }
 when { find: "articles", filter: { $text: { $search: "cake" } }, projection: { _id: 0, score: { $meta: "textScore" }, k: 1 } }
 docs
-  { k: 1, score: 0.8250000000000001 }
+  { k: 1, score: 0.75 }
 when { find: "articles", filter: { $text: { $search: "coffee" } }, sort: { s: { $meta: "textScore" } }, skip: 1, limit: 1 }
 docs
   { _id: 1, subject: "coffee", k: 1 }
@@ -66,7 +66,7 @@ then { ok: 1 }
 when { find: "notes", filter: { $text: { $search: "garden" }, t: "a" }, projection: { _id: 1, score: { $meta: "textScore" } }, sort: { score: { $meta: "textScore" } } }
 docs
   { _id: 1, score: 11.0 }
-  { _id: 2, score: 1.1 }
+  { _id: 2, score: 1.0 }
 when { find: "notes", filter: { $text: { $search: "Haus", $language: "german" }, t: "b" }, projection: { _id: 1 } }
 docs
   { _id: 3 }

@@ -1,6 +1,7 @@
 package io.ostraka.acceptance.reference;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 
@@ -55,5 +56,12 @@ final class ArgumentFamily implements Family {
         };
         Case input = Case.of(documents, Draw.document("{" + command + "}"));
         return command.startsWith("distinct") ? input.with(Case.Trait.UNORDERED) : input;
+    }
+
+    @Override
+    public Optional<String> intentional(Difference difference) {
+        boolean nestedDollar = difference.commandText().contains("{_id:{a:{$b:")
+                && difference.mongodb().codes().equals(List.of(52));
+        return nestedDollar ? Optional.of("Dollar-prefixed names") : Optional.empty();
     }
 }

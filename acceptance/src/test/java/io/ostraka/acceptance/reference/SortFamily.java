@@ -1,5 +1,6 @@
 package io.ostraka.acceptance.reference;
 
+import java.util.Optional;
 import org.bson.BsonDocument;
 
 /** Sorts with skip and limit. The last key is {@code _id}, so the order is total. */
@@ -20,5 +21,12 @@ final class SortFamily implements Family {
     @Override
     public boolean shrinks(String field) {
         return !field.equals("_id") && !field.equals("sort");
+    }
+
+    @Override
+    public Optional<String> intentional(Difference difference) {
+        boolean arrays = difference.kind() == Difference.Kind.ACCEPTED
+                && difference.mongodb().messages().getLast().matches(".*(parallel arrays|Ambiguous field name).*");
+        return arrays ? Optional.of("Sorting by several arrays") : Optional.empty();
     }
 }

@@ -47,6 +47,10 @@ final class Likeness {
         if (one.size() != other.size()) {
             return false;
         }
+        // Write errors and cursors are read by field name.
+        if (one.containsKey("errmsg") || one.containsKey("firstBatch")) {
+            return has(one, other);
+        }
         Iterator<Map.Entry<String, BsonValue>> others = other.entrySet().iterator();
         for (Map.Entry<String, BsonValue> field : one.entrySet()) {
             Map.Entry<String, BsonValue> counterpart = others.next();

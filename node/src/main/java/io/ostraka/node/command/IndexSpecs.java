@@ -5,6 +5,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.Member;
+import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
 import java.util.ArrayList;
@@ -25,6 +26,8 @@ public final class IndexSpecs {
         List<IndexDefinition> definitions = new ArrayList<>();
         for (RawDocument spec : specs) {
             IndexDefinition definition = IndexDefinition.parse(spec);
+            // A definition is parsed leniently because it may be stored; a new filter gets every check.
+            definition.partialFilter().ifPresent(FilterParser::parse);
             if (collection.isPresent() && spec.find("collation") == null) {
                 definition = definition.withCollation(collection.get().collation());
             }

@@ -83,7 +83,7 @@ public final class FilterParser {
 
     /** Parses a stored validator or partial filter, without the checks that earlier releases did not make. */
     public static Filter parseStored(BsonDocument filter) {
-        return parse(filter, new Within(0, Variables.NONE, false, true));
+        return parse(filter, new Within(0, Variables.NONE, true));
     }
 
     /** Every operator there is, sorted. */
@@ -101,7 +101,7 @@ public final class FilterParser {
         }
         List<Filter> all = new ArrayList<>();
         filter.forEach((name, value) -> {
-            boolean reference = within.inElement() && FieldPath.isReferencePart(name);
+            boolean reference = FieldPath.isReferencePart(name);
             if (name.startsWith("$") && !reference) {
                 TopLevel operator = TOP_LEVEL.get(name);
                 if (name.equals("$where")) {

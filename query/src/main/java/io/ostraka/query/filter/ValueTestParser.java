@@ -304,7 +304,7 @@ public final class ValueTestParser {
     static ValueTest anyElement(BsonDocument document, Within within) {
         boolean onFields = !isOperators(document) || FIELD_LEVEL.contains(document.getFirstKey());
         return onFields
-                ? new ValueTest.ElementMatches(FilterParser.parse(document, within.element()))
+                ? new ValueTest.ElementMatches(FilterParser.parse(document, within.deeper()))
                 : new ValueTest.ElementIs(operators(document, within.deeper()));
     }
 

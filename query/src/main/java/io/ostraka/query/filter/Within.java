@@ -7,21 +7,16 @@ import io.ostraka.query.expression.Variables;
  *
  * @param depth how many operators are around it
  * @param variables that expressions may use
- * @param inElement whether it is about an array's elements, which may be DBRefs
  * @param stored whether the filter comes from the catalog, where an earlier release may have accepted it
  */
-record Within(int depth, Variables variables, boolean inElement, boolean stored) {
+record Within(int depth, Variables variables, boolean stored) {
     static final Within TOP = top(Variables.NONE);
 
     static Within top(Variables variables) {
-        return new Within(0, variables, false, false);
+        return new Within(0, variables, false);
     }
 
     Within deeper() {
-        return new Within(depth + 1, variables, inElement, stored);
-    }
-
-    Within element() {
-        return new Within(depth + 1, variables, true, stored);
+        return new Within(depth + 1, variables, stored);
     }
 }

@@ -2,10 +2,10 @@ package io.ostraka.query.pipeline;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
-import static io.ostraka.core.error.ErrorCode.GEO_NEAR_NEEDS_DISTANCE_FIELD;
 import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.ExpressionParser;
 import io.ostraka.query.expression.Variables;
@@ -46,20 +46,22 @@ final class GeoNearParser {
         BsonDocument words = argument.asDocument();
         for (String name : words.keySet()) {
             if (!WORDS.contains(name)) {
-                throw FAILED_TO_PARSE.because(
-                        name.equals("limit") || name.equals("num")
-                                ? "$geoNear no longer supports the '%s' parameter. Use a $limit stage instead"
-                                : "Unknown argument to $geoNear: %s",
-                        name);
+                throw name.equals("limit") || name.equals("num")
+                        ? ErrorCode.location(
+                                name.equals("limit") ? 50858 : 50857,
+                                "$geoNear no longer supports the '%s' parameter. Use a $limit stage instead",
+                                name)
+                        : FAILED_TO_PARSE.because("Unknown argument to $geoNear: %s", name);
             }
         }
         BsonValue point = words.get("near");
         if (point == null || !point.isDocument() && !point.isArray()) {
-            throw TYPE_MISMATCH.because("$geoNear requires a 'near' option as an Object or an Array");
+            throw ErrorCode.location(
+                    point == null ? 5860400 : 5860401, "$geoNear requires a 'near' option as an Object or an Array");
         }
         BsonValue distanceField = words.get("distanceField");
         if (distanceField == null || !distanceField.isString()) {
-            throw GEO_NEAR_NEEDS_DISTANCE_FIELD.because("$geoNear requires a 'distanceField' option as a String");
+            throw ErrorCode.location(25278, "$geoNear requires a 'distanceField' option as a String");
         }
         return new Stage.GeoNear(
                 near(words, point),

@@ -1,7 +1,6 @@
 package io.ostraka.query.plan;
 
 import static io.ostraka.core.error.ErrorCode.METADATA_MISSING;
-import static io.ostraka.core.error.ErrorCode.MIN_MAX_NEEDS_HINT;
 import static io.ostraka.core.error.ErrorCode.NO_QUERY_EXECUTION_PLANS;
 
 import io.ostraka.core.bson.RawDocument;
@@ -169,7 +168,8 @@ public final class Planner {
         if (query.hint()
                 .filter(hint -> !hint.isEmpty() && !"$natural".equals(hint.firstName()))
                 .isEmpty()) {
-            throw MIN_MAX_NEEDS_HINT.because("When using min()/max() a hint of which index to use must be provided");
+            throw NO_QUERY_EXECUTION_PLANS.because(
+                    "When using min()/max() a hint of which index to use must be provided");
         }
         PlannedIndex index = candidates.hinted(query.hint().get());
         IndexBounds bounds = keys.on(index.definition());

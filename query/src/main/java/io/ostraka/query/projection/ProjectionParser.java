@@ -104,8 +104,16 @@ final class ProjectionParser {
     }
 
     private void field(String name, BsonValue value) {
+        if (find && name.contains(".$.")) {
+            throw ErrorCode.location(31394, "Positional projection may only be used at the end of a path: %s", name);
+        }
         if (find && name.endsWith(".$")) {
-            if ((value.isBoolean() || Values.isNumber(value)) && !Values.isTrue(value)) {
+            if (!value.isBoolean() && !Values.isNumber(value)) {
+                throw ErrorCode.location(
+                        value.isDocument() ? 31271 : 31308,
+                        "positional projection cannot be used with a literal or an expression");
+            }
+            if (!Values.isTrue(value)) {
                 throw POSITIONAL_IN_EXCLUSION.because("positional projection cannot be used with exclusion");
             }
             decide(Mode.INCLUSION, name);
@@ -224,7 +232,7 @@ final class ProjectionParser {
         }
         int limit = clamp(parts.get(1));
         if (limit <= 0) {
-            throw SLICE_INVALID.because("Invalid $slice syntax. The limit must be positive, not %d", limit);
+            throw ErrorCode.location(28724, "Invalid $slice syntax. The limit must be positive, not %d", limit);
         }
         return new Projection.Slice(clamp(parts.get(0)), limit);
     }

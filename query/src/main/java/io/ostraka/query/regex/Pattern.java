@@ -38,7 +38,10 @@ public final class Pattern {
         return new Pattern(pattern, options, true);
     }
 
-    /** Compiles a pattern that an earlier release may have stored, in which an unknown escape stands for its letter. */
+    /**
+     * Compiles a JSON Schema pattern, or one that an earlier release may have stored. It may use JavaScript's four-digit
+     * Unicode escapes, and an unknown escape stands for its letter.
+     */
     public static Pattern lenient(String pattern, String options) {
         return new Pattern(pattern, options, false);
     }

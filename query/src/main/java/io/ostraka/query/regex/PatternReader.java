@@ -229,6 +229,9 @@ final class PatternReader {
         if (c == 'x') {
             return digits(16, 2);
         }
+        if (c == 'u' && !strict) {
+            return digits(16, 4);
+        }
         if (c == 'c') {
             return Character.toUpperCase(next()) ^ 0x40;
         }

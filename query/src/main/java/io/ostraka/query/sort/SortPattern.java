@@ -1,7 +1,6 @@
 package io.ostraka.query.sort;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
-import static io.ostraka.core.error.ErrorCode.META_UNKNOWN;
 import static io.ostraka.core.error.ErrorCode.SORT_DIRECTION_INVALID;
 
 import io.ostraka.core.bson.RawBuilder;
@@ -54,8 +53,7 @@ public record SortPattern(List<Part> parts) {
             String name = cursor.name();
             BsonValue value = cursor.value();
             if (name.equals("$natural")) {
-                direction(value);
-                natural = true;
+                natural = naturalDirection(document) != 0;
                 continue;
             }
             if (value.isDocument()) {
@@ -63,11 +61,11 @@ public record SortPattern(List<Part> parts) {
                     parts.add(metadata(value.asDocument().get("$meta")));
                     continue;
                 }
-                throw SORT_DIRECTION_INVALID.because("Illegal key in $sort specification: %s", name);
+                throw ErrorCode.location(17312, "$meta is the only expression supported by $sort: %s", name);
             }
             FieldPath path = FieldPath.of(name);
-            checkPath(path);
             parts.add(new Part(path, direction(value)));
+            checkPath(path);
         }
         if (natural && !parts.isEmpty()) {
             throw BAD_VALUE.because("Cannot include '$natural' in compound sort: sort by it alone, or not at all");
@@ -96,7 +94,7 @@ public record SortPattern(List<Part> parts) {
     private static Part metadata(BsonValue word) {
         Metadata metadata = Metadata.of(word)
                 .filter(Metadata::isOrder)
-                .orElseThrow(() -> META_UNKNOWN.because("Illegal $meta sort: $meta: %s", Values.show(word)));
+                .orElseThrow(() -> ErrorCode.location(31138, "Illegal $meta sort: $meta: %s", Values.show(word)));
         return new Part(FieldPath.of(metadata.field()), metadata.isDescending());
     }
 
@@ -116,6 +114,9 @@ public record SortPattern(List<Part> parts) {
         RawCursor natural = document.find("$natural");
         if (natural == null) {
             return 0;
+        }
+        if (!natural.isNumber() || Math.abs(Values.toDouble(natural.value())) != 1) {
+            throw BAD_VALUE.because("$natural sort cannot be set to a value other than -1 or 1.");
         }
         return direction(natural.value()) ? -1 : 1;
     }

@@ -41,8 +41,8 @@ final class Modifying {
                 }
             }
             case Modifier.Unset() -> place.remove();
-            case Modifier.Add(var amount) -> calculate("$inc", place, amount);
-            case Modifier.Multiply(var factor) -> calculate("$mul", place, factor);
+            case Modifier.Add(var amount) -> calculate("$inc", place, amount, root);
+            case Modifier.Multiply(var factor) -> calculate("$mul", place, factor, root);
             case Modifier.Extreme(var value, var greatest) -> extreme(place, value, greatest);
             case Modifier.Rename(var to) -> rename(place, new Place(root, FieldPath.of(to)));
             case Modifier.Push push -> push(place, push, root);
@@ -90,7 +90,7 @@ final class Modifying {
         return new RawBuilder().put(ModifierParser.ELEMENT, element).build();
     }
 
-    private static void calculate(String operator, Place place, BsonValue operand) {
+    private static void calculate(String operator, Place place, BsonValue operand, BsonDocument root) {
         BsonValue now = place.get();
         boolean adds = operator.equals("$inc");
         if (Values.isMissing(now)) {
@@ -99,8 +99,11 @@ final class Modifying {
         }
         if (!Values.isNumber(now)) {
             throw TYPE_MISMATCH.because(
-                    "Cannot apply %s to a value of non-numeric type. The field '%s' has type %s.",
-                    operator, place.path(), Values.typeName(now));
+                    "Cannot apply %s to a value of non-numeric type. {%s} has the field '%s' of non-numeric type %s",
+                    operator,
+                    root.containsKey("_id") ? "_id: " + Values.show(root.get("_id")) : "no id",
+                    place.path().last(),
+                    Values.typeName(now));
         }
         BsonValue result = adds ? Arithmetic.add(now, operand) : Arithmetic.multiply(now, operand);
         if (result.isDouble() && Arithmetic.areWholeTypes(now, operand)) {

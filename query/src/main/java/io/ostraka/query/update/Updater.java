@@ -10,6 +10,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.DocumentTest;
@@ -152,9 +153,7 @@ public final class Updater {
         }
         if (given != null) {
             checkIdType(given);
-            throw IMMUTABLE_FIELD.because(
-                    "After applying the update, the (immutable) field '_id' was found to have been altered to _id: %s",
-                    Values.show(given.value()));
+            throw alteredId(given);
         }
         return new RawBuilder(replacement.size() + old.elementSize())
                 .element(old)
@@ -261,8 +260,10 @@ public final class Updater {
                                         now.array(),
                                         now.elementOffset(),
                                         now.elementOffset() + now.elementSize())))) {
-            throw IMMUTABLE_FIELD.because(
-                    "Performing an update on the path '_id' would modify the immutable field '_id'");
+            throw now != null && !(update instanceof Update.Operators)
+                    ? alteredId(now)
+                    : IMMUTABLE_FIELD.because(
+                            "Performing an update on the path '_id' would modify the immutable field '_id'");
         }
     }
 
@@ -270,7 +271,13 @@ public final class Updater {
         if (document.size() > DOCUMENT_BYTES_MAX) {
             throw UPDATED_TOO_LARGE.because("Resulting document after update is larger than %d", DOCUMENT_BYTES_MAX);
         }
-        checkIdType(document.find("_id"));
+        RawCursor field = document.find("_id");
+        checkIdType(field);
+        while (field != null && field.next()) {
+            if (field.nameEquals("_id")) {
+                throw ErrorCode.BAD_VALUE.because("can't have multiple _id fields in one document");
+            }
+        }
         BsonCheck.depth(document, BsonCheck.MAX_DEPTH);
         return document;
     }
@@ -297,5 +304,11 @@ public final class Updater {
         if (id != null && (id.isArray() || id.typeByte() == 0x0B || id.typeByte() == 0x06)) {
             throw INVALID_ID_FIELD.because("The '_id' value cannot be of type %s", Values.typeName(id.type()));
         }
+    }
+
+    private static CommandException alteredId(RawCursor id) {
+        return IMMUTABLE_FIELD.because(
+                "After applying the update, the (immutable) field '_id' was found to have been altered to _id: %s",
+                Values.show(id.value()));
     }
 }

@@ -1,8 +1,7 @@
 package io.ostraka.router.command;
 
-import static io.ostraka.core.error.ErrorCode.NOT_IMPLEMENTED;
-
 import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
@@ -114,10 +113,7 @@ final class FindOnCluster implements Command<FindRequest> {
     private Found open(FindRequest request, Filter filter, Routing routing, BatchReply batch, Operation operation) {
         Target target = Targeter.of(routing, filter, request.collation());
         boolean several = target.shards().size() > 1;
-        if (several && request.returnKey() && !request.sort().isEmpty()) {
-            throw NOT_IMPLEMENTED.because(
-                    "'returnKey' with a sort is not supported over several shards: keys do not hold what is sorted by");
-        }
+
         OpenOnShards.Opened opened = opener.open(
                 request.database(),
                 target.shards(),
@@ -142,7 +138,11 @@ final class FindOnCluster implements Command<FindRequest> {
 
     private MergedCursor.Shape merged(FindRequest request, Filter filter, Collation collation, Operation operation) {
         UnaryOperator<RawDocument> last = metadata(request).isEmpty() ? UnaryOperator.identity() : Metadata::without;
-        if (projectsHere(request, filter)) {
+        if (request.returnKey()) {
+            last = document -> document.find(Metadata.INDEX_KEY.field()) instanceof RawCursor key
+                    ? key.document()
+                    : RawDocument.EMPTY;
+        } else if (projectsHere(request, filter)) {
             Projector projector = Projector.of(
                     Projection.parseFind(
                             request.projection(), Variables.of(request.let(), services.context(operation))),
@@ -170,6 +170,9 @@ final class FindOnCluster implements Command<FindRequest> {
     private static Set<Metadata> metadata(FindRequest request) {
         Set<Metadata> all = Metadata.named(request.projection().toBson());
         all.addAll(Metadata.named(request.sort().toBson()));
+        if (request.returnKey()) {
+            all.add(Metadata.INDEX_KEY);
+        }
         return all;
     }
 
@@ -187,9 +190,16 @@ final class FindOnCluster implements Command<FindRequest> {
         }
         RawBuilder body = Forward.without(
                 sent,
-                projectsHere(request, filter)
-                        ? Set.of("skip", "limit", "ntoreturn", "singleBatch", "allowPartialResults", "projection")
-                        : Set.of("skip", "limit", "ntoreturn", "singleBatch", "allowPartialResults"));
+                request.returnKey() || projectsHere(request, filter)
+                        ? Set.of(
+                                "skip",
+                                "limit",
+                                "ntoreturn",
+                                "returnKey",
+                                "singleBatch",
+                                "allowPartialResults",
+                                "projection")
+                        : Set.of("skip", "limit", "ntoreturn", "returnKey", "singleBatch", "allowPartialResults"));
         Set<Metadata> told = metadata(request);
         if (!told.isEmpty()) {
             body.put("projection", Metadata.telling(told));

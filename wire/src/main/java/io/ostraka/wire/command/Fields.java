@@ -9,6 +9,7 @@ import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -330,7 +331,8 @@ public final class Fields {
     public Optional<BsonValue> hint() {
         Optional<BsonValue> hint = value("hint");
         hint.filter(value -> !value.isString() && !value.isDocument()).ifPresent(value -> {
-            throw wrongType("hint", value.getBsonType(), "string or object");
+            throw ErrorCode.FAILED_TO_PARSE.because(
+                    "Hint must be a string or an object, not %s", TypeNames.of(value.getBsonType()));
         });
         return hint;
     }

@@ -1,13 +1,13 @@
 package io.ostraka.wire.request;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
-import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.UNAUTHORIZED;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.wire.command.Fields;
 import java.util.ArrayList;
@@ -154,7 +154,7 @@ public record BulkWriteRequest(
             case "update" -> Kind.UPDATE;
             case "delete" -> Kind.DELETE;
             default ->
-                throw FAILED_TO_PARSE.because(
+                throw ErrorCode.IDL_UNKNOWN_FIELD.because(
                         "BSON field 'bulkWrite.ops' entry %d begins with 'insert', 'update' or 'delete', not '%s'",
                         place, name);
         };

@@ -60,7 +60,7 @@ public record FindRequest(
         fields.raw("includeQueryStatsMetrics");
         return new FindRequest(
                 fields.database(),
-                fields.collection(),
+                fields.checkedCollection(fields.ownString()),
                 fields.document("filter").orElse(RawDocument.EMPTY),
                 fields.document("projection").orElse(RawDocument.EMPTY),
                 fields.document("sort").orElse(RawDocument.EMPTY),
