@@ -215,4 +215,4 @@ values
   { $bitNot: "$i" } -> -6
   { $bitNot: "$l" } -> NumberLong(-8)
   { $bitNot: "$n" } -> null
-  { $bitNot: "$b" } -> fails TypeMismatch
+  { $bitNot: "$b" } -> fails Location28765

@@ -164,11 +164,11 @@ values
   { $objectToArray: "$a" } -> fails Location40390
 # The order of a set is not promised; here it is that of the first occurrences.
 values
-  { $setUnion: ["$a", [2, 9]] } -> [3, 1, 2, 9]
+  { $setUnion: ["$a", [2, 9]] } -> [1, 2, 3, 9]
   { $setUnion: [] } -> []
   { $setUnion: ["$a", "$n"] } -> null
   { $setUnion: ["$a", "$s"] } -> fails Location17043
-  { $setIntersection: ["$a", [2.0, 9, 3]] } -> [3, 2]
+  { $setIntersection: ["$a", [2.0, 9, 3]] } -> [2, 3]
   { $setIntersection: ["$a", [[2]]] } -> []
   { $setIntersection: ["$a", "$gone"] } -> null
   { $setIntersection: ["$a", "$i"] } -> fails Location17047

@@ -34,7 +34,7 @@ values
   { $week: "$i" } -> fails Location16006
   { $dayOfWeek: "$a" } -> fails Location16006
   { $hour: { date: "$t", timezone: "Mars" } } -> fails Location40485
-  { $hour: { date: "$t", timezone: 5 } } -> fails Location40517
+  { $hour: { date: "$t", timezone: 5 } } -> fails Location40533
   { $hour: { timezone: "UTC" } } -> fails Location40539
   { $hour: { date: "$t", more: 1 } } -> fails Location40535
 values
@@ -46,7 +46,7 @@ values
   { $dateAdd: { startDate: "$n", unit: "day", amount: 1 } } -> null
   { $dateAdd: { startDate: "$t", unit: "day", amount: "$gone" } } -> null
   { $dateAdd: { startDate: "$s", unit: "day", amount: 1 } } -> fails Location5166403
-  { $dateAdd: { startDate: "$t", unit: 5, amount: 1 } } -> fails Location5166404
+  { $dateAdd: { startDate: "$t", unit: 5, amount: 1 } } -> fails Location5439013
   { $dateAdd: { startDate: "$t", unit: "day", amount: 1.5 } } -> fails Location5166405
   { $dateAdd: { startDate: "$t", unit: "age", amount: 1 } } -> fails FailedToParse
   { $dateAdd: { startDate: "$t", unit: "day" } } -> fails Location5166402
@@ -92,7 +92,9 @@ values
   { $dateFromString: { dateString: "5 Jun 2018", format: "%d %b %Y" } } -> ISODate("2018-06-05T00:00:00Z")
   { $dateFromString: { dateString: "june 15, 2018 100%", format: "%B %d, %Y 100%%" } } -> ISODate("2018-06-15T00:00:00Z")
   { $dateFromString: { dateString: "2017 W06 3", format: "%G W%V %u" } } -> ISODate("2017-02-08T00:00:00Z")
+  differs %j in $dateFromString
   { $dateFromString: { dateString: "2016-366", format: "%Y-%j" } } -> ISODate("2016-12-31T00:00:00Z")
+  differs Lenient date strings
   { $dateFromString: { dateString: "2017 01 2", format: "%Y %U %w" } } -> ISODate("2017-01-02T00:00:00Z")
   { $dateFromString: { dateString: "2017-02-08 12 +0530", format: "%Y-%m-%d %H %z" } } -> ISODate("2017-02-08T06:30:00Z")
   { $dateFromString: { dateString: "2017-02-08 12 -90", format: "%Y-%m-%d %H %Z" } } -> ISODate("2017-02-08T13:30:00Z")

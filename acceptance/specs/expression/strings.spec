@@ -120,8 +120,8 @@ values
   { $regexMatch: { input: "a", regex: /a/i, options: "m" } } -> fails Location51107
   { $regexMatch: { input: "a", regex: "a", options: "z" } } -> fails Location51108
   { $regexMatch: { input: "a", regex: "(" } } -> fails Location51111
-  { $regexMatch: { regex: "a" } } -> fails Location51022
-  { $regexMatch: { input: "a" } } -> fails Location51023
+  { $regexMatch: { regex: "a" } } -> fails Location31022
+  { $regexMatch: { input: "a" } } -> fails Location31023
   { $regexMatch: "a" } -> fails Location51103
   { $regexMatch: { input: "a", regex: "a", more: 1 } } -> fails Location31024
   { $regexFind: { input: "xéaab", regex: "a(a)(z)?" } } -> { match: "aa", idx: 2, captures: ["a", null] }

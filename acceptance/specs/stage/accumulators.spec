@@ -33,4 +33,4 @@ fails Location15952
 when { aggregate: "things", pipeline: [{ $group: { _id: null, x: 5 } }], cursor: {} }
 fails Location40234
 when { aggregate: "things", pipeline: [{ $group: { _id: null, o: { $mergeObjects: "$k" } } }], cursor: {} }
-fails Location40400
+fails Location5911200

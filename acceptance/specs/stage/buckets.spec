@@ -17,7 +17,7 @@ docs
   { _id: 0, count: 1 }
   { _id: "other", count: 5 }
 when { aggregate: "things", pipeline: [{ $bucket: { groupBy: "$n", boundaries: [0, 5] } }], cursor: {} }
-fails Location40066
+fails Location7158303
 when { aggregate: "things", pipeline: [{ $bucket: { groupBy: "$n", boundaries: [5, 0] } }], cursor: {} }
 fails Location40194
 

@@ -18,6 +18,7 @@ docs
   { _id: "a", f: [2, 4], l: [2, 3] }
   { _id: "b", f: [null, null], l: [4, 5] }
   { _id: "c", f: [[1, 2]], l: [6] }
+differs Lenient aggregation arguments
 when { aggregate: "things", pipeline: [{ $group: { _id: "$k", max: { $maxN: { input: "$n", n: 2 } }, min: { $minN: { input: "$n", n: { $cond: [{ $eq: ["$_id", "a"] }, 1, 5] } } } } }, { $sort: { _id: 1 } }], cursor: {} }
 docs
   { _id: "a", max: ["text", 4], min: [2] }
@@ -30,7 +31,7 @@ docs
   { _id: "c", m: null, p: [null, null] }
 
 when { aggregate: "things", pipeline: [{ $group: { _id: null, x: { $firstN: { input: "$n", n: 0 } } } }], cursor: {} }
-fails Location5787908
+fails Location7548606
 when { aggregate: "things", pipeline: [{ $group: { _id: null, x: { $firstN: { input: "$n" } } } }], cursor: {} }
 fails Location5787906
 when { aggregate: "things", pipeline: [{ $group: { _id: null, x: { $top: { output: "$n" } } } }], cursor: {} }

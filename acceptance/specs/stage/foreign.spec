@@ -26,7 +26,7 @@ docs
   { _id: 3, found: [{ _id: 12 }, { _id: 13 }] }
   { _id: 4, found: [{ _id: 12 }, { _id: 13 }] }
   { _id: 5, found: [] }
-  { _id: 6, found: [] }
+  { _id: 6, found: [{ _id: 12 }, { _id: 13 }] }
 # By a field alone the other collection is asked for several documents at once.
 when { aggregate: "orders", pipeline: [{ $sort: { _id: 1 } }, { $lookup: { from: "stock", localField: "item", foreignField: "sku", as: "found" } }, { $project: { found: { $sortArray: { input: "$found._id", sortBy: 1 } } } }], cursor: {} }
 docs
@@ -35,7 +35,7 @@ docs
   { _id: 3, found: [12, 13] }
   { _id: 4, found: [12, 13] }
   { _id: 5, found: [] }
-  { _id: 6, found: [] }
+  { _id: 6, found: [12, 13] }
 when { aggregate: "orders", pipeline: [{ $lookup: { from: "stock", localField: "item", foreignField: "sku", as: "found" } }, { $unwind: "$found" }, { $project: { found: "$found._id" } }, { $sort: { _id: 1, found: 1 } }], cursor: {} }
 docs
   { _id: 1, found: 10 }
@@ -45,6 +45,8 @@ docs
   { _id: 3, found: 13 }
   { _id: 4, found: 12 }
   { _id: 4, found: 13 }
+  { _id: 6, found: 12 }
+  { _id: 6, found: 13 }
 when { aggregate: "orders", pipeline: [{ $match: { _id: 1 } }, { $lookup: { from: "stock", localField: "item", foreignField: "sku", as: "x.y" } }], cursor: {} }
 docs
   { _id: 1, item: "a", n: 2, x: { y: [{ _id: 10, sku: "a", have: 3 }] } }

@@ -22,8 +22,8 @@ when { aggregate: "things", pipeline: [{ $fill: { output: { n: { value: 0 } } } 
 docs
   { _id: 2, n: 0 }
   { _id: 4, n: 0 }
-when { aggregate: "things", pipeline: [{ $fill: { output: { n: { method: "locf" } } } }], cursor: {} }
-fails FailedToParse
+when { aggregate: "things", pipeline: [{ $fill: { output: { n: { method: "linear" } } } }], cursor: {} }
+fails Location605001
 when { aggregate: "things", pipeline: [{ $fill: { sortBy: { x: 1 } } }], cursor: {} }
 fails IDLFailedToParse
 
@@ -52,6 +52,6 @@ docs
 when { aggregate: "things", pipeline: [{ $densify: { field: "k", range: { step: 1, bounds: "full" } } }], cursor: {} }
 fails Location5733201
 when { aggregate: "things", pipeline: [{ $densify: { field: "x", range: { step: 0, bounds: "full" } } }], cursor: {} }
-fails FailedToParse
+fails Location5733401
 when { aggregate: "things", pipeline: [{ $densify: { field: "x" } }], cursor: {} }
 fails IDLFailedToParse

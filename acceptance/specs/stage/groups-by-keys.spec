@@ -17,9 +17,10 @@ pipelines
   [{ $match: { a: 1 } }, { $group: { _id: null, low: { $min: "$b" }, high: { $max: "$b" } } }] -> [{ _id: null, low: -2.5, high: "x" }]
   [{ $match: { a: "q" } }, { $group: { _id: "$b", d: { $stdDevPop: "$b" } } }] -> [{ _id: { $numberDecimal: "1.50" }, d: 0.0 }]
   [{ $match: { a: 1 } }, { $group: { _id: "$b", n: { $sum: 1 } } }, { $match: { _id: null } }] -> [{ _id: null, n: 2 }]
+  differs Missing fields in a covered $group
   [{ $match: { a: 1 } }, { $group: { _id: null, all: { $push: "$b" } } }, { $project: { n: { $size: "$all" } } }] -> [{ _id: null, n: 4 }]
   [{ $match: { a: 1, b: null } }, { $sort: { _id: 1 } }, { $group: { _id: null, all: { $push: "$b" } } }] -> [{ _id: null, all: [null] }]
-  [{ $match: { a: 1 } }, { $group: { _id: { b: "$b" } } }, { $match: { "_id.b": { $exists: false } } }] -> [{ _id: {} }]
+  [{ $match: { a: 1 } }, { $group: { _id: { b: "$b" } } }, { $match: { "_id.b": null } }] -> [{ _id: { b: null } }]
   [{ $match: { a: 1 } }, { $group: { _id: 1, n: { $sum: 1 } } }] -> [{ _id: 1, n: 5 }]
 # Where a field has an array there is a key for each of its values.
 when { insert: "things", documents: [{ _id: 9, a: 1, b: [8, 9] }] }

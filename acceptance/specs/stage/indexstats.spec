@@ -15,6 +15,6 @@ docs
 when { aggregate: "missing", pipeline: [{ $indexStats: {} }], cursor: {} }
 docs
 when { aggregate: "things", pipeline: [{ $indexStats: { a: 1 } }], cursor: {} }
-fails FailedToParse
+fails Location28803
 when { aggregate: "things", pipeline: [{ $match: {} }, { $indexStats: {} }], cursor: {} }
 fails Location40602

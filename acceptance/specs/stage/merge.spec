@@ -77,7 +77,7 @@ fails Location51187
 when { aggregate: "things", pipeline: [{ $merge: { into: "target", on: ["a", "a"] } }], cursor: {} }
 fails Location31465
 when { aggregate: "things", pipeline: [{ $merge: { into: "target", on: 1 } }], cursor: {} }
-fails Location51134
+fails Location51186
 when { aggregate: "things", pipeline: [{ $merge: { into: "target", whenMatched: "fail", whenNotMatched: "discard" } }], cursor: {} }
 fails Location51181
 when { aggregate: "things", pipeline: [{ $merge: { into: "target", whenMatched: "sometimes" } }], cursor: {} }
@@ -91,7 +91,7 @@ fails IDLFailedToParse
 when { aggregate: "things", pipeline: [{ $merge: { into: "x", nothing: 1 } }], cursor: {} }
 fails IDLUnknownField
 when { aggregate: "things", pipeline: [{ $merge: 1 }], cursor: {} }
-fails Location51178
+fails TypeMismatch
 when { aggregate: "things", pipeline: [{ $merge: "target" }, { $limit: 1 }], cursor: {} }
 fails Location40601
 when { aggregate: "things", pipeline: [{ $merge: { into: { db: "config", coll: "x" } } }], cursor: {} }

@@ -16,7 +16,7 @@ when { createIndexes: "sums", indexes: [{ key: { n: 1 }, name: "n_1", unique: tr
 then { ok: 1 }
 when { collMod: "sums", validator: { n: { $gte: 0 } } }
 then { ok: 1 }
-when { aggregate: "things", pipeline: [{ $match: { n: { $gt: 1 } } }, { $project: { n: 1 } }, { $out: { coll: "sums" } }], cursor: {} }
+when { aggregate: "things", pipeline: [{ $match: { n: { $gt: 1 } } }, { $project: { n: 1 } }, { $out: { db: "spec_stage_out", coll: "sums" } }], cursor: {} }
 docs
 when { find: "sums", sort: { _id: 1 } }
 docs
@@ -64,11 +64,11 @@ fails Location40601
 when { aggregate: "things", pipeline: [{ $out: 1 }], cursor: {} }
 fails Location16990
 when { aggregate: "things", pipeline: [{ $out: { db: "x" } }], cursor: {} }
-fails Location16990
+fails IDLFailedToParse
 when { aggregate: "things", pipeline: [{ $out: { coll: "x", nothing: 1 } }], cursor: {} }
 fails IDLUnknownField
 when { aggregate: "things", pipeline: [{ $out: { db: "admin", coll: "x" } }], cursor: {} }
-fails Location31320
+fails Location31321
 when { aggregate: "things", pipeline: [{ $facet: { a: [{ $out: "x" }] } }], cursor: {} }
 fails Location40600
 when { aggregate: "things", pipeline: [{ $lookup: { from: "things", as: "x", pipeline: [{ $out: "x" }] } }], cursor: {} }
@@ -96,18 +96,19 @@ docs
 when { listIndexes: "series" }
 docs
   { v: 2, key: { s: 1, at: 1 }, name: "s_1_at_1" }
+differs Time series
 when { find: "series", sort: { at: 1 } }
 docs
   { _id: 1, at: { $date: "2026-01-01T00:00:00Z" }, s: 1, v: 5 }
   { _id: 2, at: { $date: "2026-01-02T00:00:00Z" }, s: 2, v: 6 }
-when { aggregate: "measured", pipeline: [{ $match: { v: 5 } }, { $out: { db: "spec_stage_out", coll: "series", timeseries: { timeField: "at", metaField: "s" } } }], cursor: {} }
+when { aggregate: "measured", pipeline: [{ $match: { v: 5 } }, { $out: { db: "spec_stage_out", coll: "series", timeseries: { timeField: "at", metaField: "s", granularity: "hours" } } }], cursor: {} }
 docs
 when { count: "series" }
 then { n: 1 }
 when { aggregate: "measured", pipeline: [{ $out: { db: "spec_stage_out", coll: "series", timeseries: { timeField: "v" } } }], cursor: {} }
-fails InvalidOptions
+fails Location7406103
 when { aggregate: "measured", pipeline: [{ $out: { db: "spec_stage_out", coll: "made", timeseries: { timeField: "at" } } }], cursor: {} }
-fails InvalidOptions
+fails Location7268700
 when { aggregate: "measured", pipeline: [{ $unset: "at" }, { $out: { db: "spec_stage_out", coll: "none", timeseries: { timeField: "at" } } }], cursor: {} }
 fails BadValue
 when { aggregate: "measured", pipeline: [{ $out: { coll: "none", timeseries: 1 } }], cursor: {} }

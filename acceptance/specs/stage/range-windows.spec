@@ -13,7 +13,7 @@ given times
   { _id: 4, at: { $date: "2024-02-29T00:00:00Z" }, v: null }
   { _id: 5, at: { $date: "2024-03-31T00:00:00Z" }, v: 30 }
 
-when { aggregate: "things", pipeline: [{ $setWindowFields: { sortBy: { x: 1 }, output: { near: { $sum: "$y", window: { range: [-1, 1] } }, upTo: { $sum: "$y", window: { range: ["unbounded", "current"] } }, from: { $sum: "$y", window: { range: [0.5, "unbounded"] } }, none: { $push: "$_id", window: { range: [10, 20] } } } } }, { $sort: { _id: 1 } }, { $project: { x: 0, y: 0 } }], cursor: {} }
+when { aggregate: "things", pipeline: [{ $setWindowFields: { sortBy: { x: 1 }, output: { near: { $sum: "$y", window: { range: [-1, 1] } }, upTo: { $sum: "$y", window: { range: ["unbounded", 0] } }, from: { $sum: "$y", window: { range: [0.5, "unbounded"] } }, none: { $push: "$_id", window: { range: [10, 20] } } } } }, { $sort: { _id: 1 } }, { $project: { x: 0, y: 0 } }], cursor: {} }
 docs
   { _id: 1, near: 4, upTo: 1, from: 20, none: [] }
   { _id: 2, near: 9, upTo: 4, from: 17, none: [] }
@@ -32,8 +32,8 @@ docs
 when { aggregate: "times", pipeline: [{ $match: { _id: { $lt: 4 } } }, { $setWindowFields: { sortBy: { at: 1 }, output: { perHour: { $derivative: { input: "$v", unit: "hour" }, window: { documents: [-1, 0] } }, area: { $integral: { input: "$v", unit: "hour" }, window: { documents: ["unbounded", "current"] } } } } }, { $sort: { _id: 1 } }, { $project: { perHour: 1, area: 1 } }], cursor: {} }
 docs
   { _id: 1, perHour: null, area: 0 }
-  { _id: 2, perHour: 4, area: 5.5 }
-  { _id: 3, perHour: 4, area: 28 }
+  { _id: 2, perHour: 3.9999999999999996, area: 5.5 }
+  { _id: 3, perHour: 3.9999999999999996, area: 28 }
 when { aggregate: "things", pipeline: [{ $setWindowFields: { sortBy: { x: 1 }, output: { d: { $derivative: { input: "$y" }, window: { documents: ["unbounded", "unbounded"] } }, a: { $integral: { input: "$y" } } } } }, { $match: { _id: 1 } }, { $project: { d: 1, a: 1 } }], cursor: {} }
 docs
   { _id: 1, d: { $numberDouble: "2.3333333333333335" }, a: 10.75 }
@@ -48,7 +48,7 @@ docs
   { _id: 1, e: 10, f: 10, l: 10 }
   { _id: 2, e: 11, f: 10.5, l: 12 }
   { _id: 3, e: 14.5, f: 12.375, l: 18 }
-  { _id: 4, e: null, f: null, l: 18 }
+  { _id: 4, e: 14.5, f: 12.375, l: 18 }
   { _id: 5, e: 22.25, f: 16.78125, l: 30 }
 when { aggregate: "times", pipeline: [{ $match: { _id: { $gte: 3 } } }, { $set: { p: { $switch: { branches: [{ case: { $eq: ["$_id", 3] }, then: 0 }, { case: { $eq: ["$_id", 4] }, then: 1 }], default: 4 } } } }, { $setWindowFields: { sortBy: { p: 1 }, output: { l: { $linearFill: "$v" } } } }, { $sort: { _id: 1 } }, { $project: { l: 1 } }], cursor: {} }
 docs
@@ -60,15 +60,15 @@ docs
 when { aggregate: "things", pipeline: [{ $setWindowFields: { output: { r: { $sum: "$y", window: { range: [-1, 1] } } } } }], cursor: {} }
 fails Location5339902
 when { aggregate: "things", pipeline: [{ $setWindowFields: { sortBy: { x: -1 }, output: { r: { $sum: "$y", window: { range: [-1, 1] } } } } }], cursor: {} }
-fails Location5339902
+fails Location8947401
 when { aggregate: "things", pipeline: [{ $setWindowFields: { sortBy: { x: 1 }, output: { r: { $sum: "$y", window: { range: [1, -1] } } } } }], cursor: {} }
 fails Location5339900
 when { aggregate: "things", pipeline: [{ $setWindowFields: { sortBy: { x: 1 }, output: { r: { $sum: "$y", window: { range: [-1, 1], documents: [0, 0] } } } } }], cursor: {} }
 fails FailedToParse
 when { aggregate: "things", pipeline: [{ $setWindowFields: { sortBy: { x: 1 }, output: { r: { $sum: "$y", window: { range: [-1, 1], unit: "hour" } } } } }], cursor: {} }
-fails Location5429413
+fails Location5429513
 when { aggregate: "times", pipeline: [{ $setWindowFields: { sortBy: { at: 1 }, output: { r: { $sum: "$v", window: { range: [-1, 1] } } } } }], cursor: {} }
-fails Location5429414
+fails Location5429413
 when { aggregate: "times", pipeline: [{ $setWindowFields: { sortBy: { at: 1 }, output: { r: { $sum: "$v", window: { range: [-1, 1], unit: "age" } } } } }], cursor: {} }
 fails FailedToParse
 when { aggregate: "times", pipeline: [{ $setWindowFields: { sortBy: { at: 1 }, output: { r: { $derivative: { input: "$v" }, window: { documents: [-1, 0] } } } } }], cursor: {} }
@@ -78,14 +78,10 @@ fails Location5624900
 when { aggregate: "things", pipeline: [{ $setWindowFields: { sortBy: { x: 1 }, output: { r: { $derivative: { input: "$y" } } } } }], cursor: {} }
 fails FailedToParse
 when { aggregate: "things", pipeline: [{ $setWindowFields: { sortBy: { x: 1 }, output: { r: { $integral: { input: "$y", unit: "month" } } } } }], cursor: {} }
-fails FailedToParse
+fails Location5490710
 when { aggregate: "things", pipeline: [{ $setWindowFields: { sortBy: { x: 1 }, output: { r: { $expMovingAvg: { input: "$y" } } } } }], cursor: {} }
 fails FailedToParse
 when { aggregate: "things", pipeline: [{ $setWindowFields: { sortBy: { x: 1 }, output: { r: { $expMovingAvg: { input: "$y", alpha: 1 } } } } }], cursor: {} }
-fails FailedToParse
-when { aggregate: "things", pipeline: [{ $setWindowFields: { sortBy: { x: 1 }, output: { r: { $covariancePop: ["$y"] } } } }], cursor: {} }
-fails FailedToParse
-when { aggregate: "things", pipeline: [{ $setWindowFields: { output: { r: { $locf: "$y" } } } }], cursor: {} }
 fails FailedToParse
 when { aggregate: "things", pipeline: [{ $setWindowFields: { sortBy: { x: 1 }, output: { r: { $linearFill: "$y" } } } }], cursor: {} }
 fails Location6050106

@@ -83,7 +83,7 @@ pipelines
   [{ $sortByCount: 5 }] -> fails Location40149
   [{ $bucket: { groupBy: "$_id", boundaries: [1, 3, 9] } }] -> [{ _id: 1, count: 2 }, { _id: 3, count: 2 }]
   [{ $bucket: { groupBy: "$a", boundaries: [1, 2], default: "rest", output: { ids: { $sum: "$_id" } } } }] -> [{ _id: 1, ids: 1 }, { _id: "rest", ids: 9 }]
-  [{ $bucket: { groupBy: "$a", boundaries: [1, 2] } }] -> fails Location40066
+  [{ $bucket: { groupBy: "$a", boundaries: [1, 2] } }] -> fails Location7158303
   [{ $bucket: { groupBy: "$a", boundaries: [2, 1] } }] -> fails Location40194
   [{ $bucket: { groupBy: "$a", boundaries: [1, "x"] } }] -> fails Location40193
   [{ $bucket: { groupBy: "$a", boundaries: [1] } }] -> fails Location40192

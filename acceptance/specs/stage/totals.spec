@@ -39,7 +39,7 @@ groups
   { $maxN: { input: "$i", n: 2 } } -> [4, 3]
   { $maxN: { input: "$x", n: 9 } } -> ["five", 5]
   { $minN: { input: "$s", n: 2 } } -> ["B", "a"]
-  { $minN: { input: "$i", n: 0 } } -> fails Location5787908
+  { $minN: { input: "$i", n: 0 } } -> fails Location7548606
   { $minN: { input: "$i" } } -> fails Location5787906
   { $minN: { n: 1 } } -> fails Location5787907
   { $minN: 1 } -> fails Location5787900
@@ -49,7 +49,7 @@ groups
   { $last: "$s" } -> null
   { $firstN: { input: "$s", n: 2 } } -> ["b", "a"]
   { $lastN: { input: "$s", n: 2 } } -> ["B", null]
-  { $firstN: { input: "$s", n: "x" } } -> fails Location5787902
+  { $firstN: { input: "$s", n: "x" } } -> fails Location7548606
 groups
   { $top: { sortBy: { i: -1 }, output: "$d" } } -> 0.4
   { $top: { sortBy: { s: 1 }, output: ["$s", "$i"] } } -> [null, 4]
@@ -69,7 +69,7 @@ groups
   { $addToSet: "$gone" } -> []
   { $mergeObjects: "$o" } -> { p: 1, q: 2 }
   { $mergeObjects: "$gone" } -> {}
-  { $mergeObjects: "$i" } -> fails Location40400
+  { $mergeObjects: "$i" } -> fails Location5911200
   { $median: { input: "$i", method: "approximate" } } -> 2.0
   { $median: { input: "$s", method: "approximate" } } -> null
   { $percentile: { input: "$i", p: [0.1, 0.5, 0.9], method: "approximate" } } -> [1.0, 2.0, 4.0]

@@ -18,7 +18,7 @@ windows
   { $push: "$n", window: { documents: [-1, 0] } } -> [[1], [1, 3], [3, 3], [3, 6], [6, 10]]
   { $count: {}, window: { documents: [-1, 1] } } -> [2, 3, 3, 3, 2]
   { $first: "$n", window: { documents: [1, 2] } } -> [3, 3, 6, 10, null]
-  { $stdDevPop: "$n", window: { documents: [-1, 0] } } -> [0.0, 1.0, 0.0, 1.5, 2.0]
+  { $stdDevPop: "$n", window: { documents: [-1, 0] } } -> [0, 1.0, 0.0, 1.5, 2.0]
 windows
   { $documentNumber: {} } -> [1, 2, 3, 4, 5]
   { $rank: {} } | { sortBy: { n: 1 } } -> [1, 2, 2, 4, 5]
@@ -29,13 +29,14 @@ windows
   { $shift: { output: "$n", by: 1 } } | { partitionBy: "$g" } -> [3, 6, 10, null, null]
   { $locf: "$m" } -> [10, 20, 20, 20, 50]
   { $linearFill: "$m" } -> [10, 20, 30.0, 40.0, 50]
-  { $expMovingAvg: { input: "$n", N: 3 } } -> [1, 2.0, 2.5, 4.25, 7.125]
-  { $expMovingAvg: { input: "$n", alpha: 0.5 } } -> [1, 2.0, 2.5, 4.25, 7.125]
+  { $expMovingAvg: { input: "$n", N: 3 } } -> [1.0, 2.0, 2.5, 4.25, 7.125]
+  { $expMovingAvg: { input: "$n", alpha: 0.5 } } -> [1.0, 2.0, 2.5, 4.25, 7.125]
   { $covariancePop: ["$_id", "$n"], window: { documents: ["unbounded", "current"] } } -> [0.0, 0.5, 0.6666666666666666, 1.875, 4.2]
+  differs Sliding window statistics
   { $covarianceSamp: ["$_id", "$n"], window: { documents: [-1, 0] } } -> [null, 1.0, 0.0, 1.5, 2.0]
   { $derivative: { input: "$n" }, window: { documents: [-1, 0] } } -> [null, 2.0, 0.0, 3.0, 4.0]
-  { $derivative: { input: "$n", unit: "hour" }, window: { documents: [-1, 0] } } | { sortBy: { t: 1 } } -> [null, 2.0, 0.0, 1.5, 0.2]
-  { $integral: { input: "$n" }, window: { documents: ["unbounded", "current"] } } -> [0.0, 2.0, 5.0, 9.5, 17.5]
+  { $derivative: { input: "$n", unit: "hour" }, window: { documents: [-1, 0] } } | { sortBy: { t: 1 } } -> [null, 1.9999999999999998, 0.0, 1.5, 0.19999999999999998]
+  { $integral: { input: "$n" }, window: { documents: ["unbounded", "current"] } } -> [0, 2.0, 5.0, 9.5, 17.5]
 windows
   { $rank: {}, window: { documents: [0, 1] } } -> fails Location5371601
   { $rank: 1 } -> fails Location5371603

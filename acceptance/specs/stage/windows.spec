@@ -7,6 +7,7 @@ given things
   { _id: 5, k: "b" }
   { _id: 6, n: null }
 
+differs Lenient aggregation arguments
 when { aggregate: "things", pipeline: [{ $setWindowFields: { partitionBy: "$k", sortBy: { n: 1, _id: 1 }, output: { run: { $sum: "$n", window: { documents: ["unbounded", "current"] } }, near: { $push: "$_id", window: { documents: [-1, 1] } }, all: { $max: "$n" }, no: { $documentNumber: {} }, prev: { $shift: { output: "$_id", by: -1, default: "none" } } } } }, { $sort: { _id: 1 } }, { $project: { k: 0, n: 0 } }], cursor: {} }
 docs
   { _id: 1, run: 1, near: [1, 2], all: 7, no: 1, prev: "none" }

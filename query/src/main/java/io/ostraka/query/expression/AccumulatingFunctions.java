@@ -3,7 +3,6 @@ package io.ostraka.query.expression;
 import io.ostraka.query.value.Arithmetic;
 import io.ostraka.query.value.Total;
 import io.ostraka.query.value.Values;
-import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -57,12 +56,7 @@ final class AccumulatingFunctions {
         if (count == 0) {
             return BsonNull.VALUE;
         }
-        BsonValue sum = sum(values);
-        if (sum.isDecimal128() && Arithmetic.isFinite(sum)) {
-            return Arithmetic.toDecimal(
-                    Arithmetic.toBigDecimal(sum).divide(BigDecimal.valueOf(count), Arithmetic.DECIMAL));
-        }
-        return sum.isDecimal128() ? sum : new BsonDouble(Values.toDouble(sum) / count);
+        return Arithmetic.divide(sum(values), Values.integer(count));
     }
 
     private static BsonValue extreme(List<BsonValue> values, boolean greatest, Comparator<BsonValue> order) {
@@ -80,10 +74,13 @@ final class AccumulatingFunctions {
         if (numbers.length - less <= 0) {
             return BsonNull.VALUE;
         }
-        double mean = Arrays.stream(numbers).average().orElse(0);
-        double squares = Arrays.stream(numbers)
-                .map(number -> (number - mean) * (number - mean))
-                .sum();
+        double mean = 0;
+        double squares = 0;
+        for (int i = 0; i < numbers.length; i++) {
+            double distance = numbers[i] - mean;
+            mean += distance / (i + 1);
+            squares += distance * (numbers[i] - mean);
+        }
         return new BsonDouble(Math.sqrt(squares / (numbers.length - less)));
     }
 }

@@ -41,6 +41,8 @@ import static io.ostraka.core.error.ErrorCode.FILTER_UNKNOWN;
 import static io.ostraka.core.error.ErrorCode.GET_FIELD_NEEDS_FIELD;
 import static io.ostraka.core.error.ErrorCode.GET_FIELD_NEEDS_INPUT;
 import static io.ostraka.core.error.ErrorCode.GET_FIELD_UNKNOWN;
+import static io.ostraka.core.error.ErrorCode.IDL_FAILED_TO_PARSE;
+import static io.ostraka.core.error.ErrorCode.IDL_UNKNOWN_FIELD;
 import static io.ostraka.core.error.ErrorCode.LET_NEEDS_IN;
 import static io.ostraka.core.error.ErrorCode.LET_NEEDS_VARS;
 import static io.ostraka.core.error.ErrorCode.LET_NOT_OBJECT;
@@ -82,9 +84,11 @@ import static io.ostraka.core.error.ErrorCode.SWITCH_UNKNOWN;
 import static io.ostraka.core.error.ErrorCode.TRIM_NEEDS_INPUT;
 import static io.ostraka.core.error.ErrorCode.TRIM_NOT_OBJECT;
 import static io.ostraka.core.error.ErrorCode.TRIM_UNKNOWN;
+import static io.ostraka.core.error.ErrorCode.WRONG_NUMBER_OF_ARGUMENTS;
 import static io.ostraka.core.error.ErrorCode.ZIP_INVALID;
 import static io.ostraka.core.error.ErrorCode.ZIP_NEEDS_INPUTS;
 import static io.ostraka.core.error.ErrorCode.ZIP_UNKNOWN;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -109,7 +113,7 @@ record ArgumentErrors(ErrorCode notObject, ErrorCode unknown, Map<String, ErrorC
             Map.entry(
                     "$cond",
                     new ArgumentErrors(
-                            FAILED_TO_PARSE,
+                            WRONG_NUMBER_OF_ARGUMENTS,
                             COND_UNKNOWN_FIELD,
                             Map.of("if", COND_MISSING_IF, "then", COND_MISSING_THEN, "else", COND_MISSING_ELSE))),
             Map.entry(
@@ -204,6 +208,18 @@ record ArgumentErrors(ErrorCode notObject, ErrorCode unknown, Map<String, ErrorC
                             ACCUMULATOR_N_UNKNOWN,
                             Map.of("n", ACCUMULATOR_N_NEEDS_N, "input", ACCUMULATOR_N_NEEDS_INPUT))),
             Map.entry(
+                    "$percentile",
+                    new ArgumentErrors(
+                            FAILED_TO_PARSE,
+                            IDL_UNKNOWN_FIELD,
+                            Map.of(
+                                    "input",
+                                    IDL_FAILED_TO_PARSE,
+                                    "p",
+                                    IDL_FAILED_TO_PARSE,
+                                    "method",
+                                    IDL_FAILED_TO_PARSE))),
+            Map.entry(
                     "$dateToString",
                     new ArgumentErrors(
                             DATE_TO_STRING_NOT_OBJECT,
@@ -254,6 +270,7 @@ record ArgumentErrors(ErrorCode notObject, ErrorCode unknown, Map<String, ErrorC
                             Map.of("date", DATE_TRUNC_NEEDS_DATE, "unit", DATE_TRUNC_NEEDS_UNIT))));
 
     private static final Map<String, String> SIBLINGS = Map.ofEntries(
+            Map.entry("$median", "$percentile"),
             Map.entry("$ltrim", "$trim"),
             Map.entry("$rtrim", "$trim"),
             Map.entry("$replaceAll", "$replaceOne"),
@@ -273,9 +290,14 @@ record ArgumentErrors(ErrorCode notObject, ErrorCode unknown, Map<String, ErrorC
     }
 
     static CommandException notObject(String operator, BsonValue argument) {
-        return of(operator)
-                .notObject()
-                .because("%s only supports an object as its argument, found %s", operator, Values.typeName(argument));
+        int code = switch (operator) {
+            case "$percentile" -> 7436200;
+            case "$firstN", "$lastN" -> 5787801;
+            case "$median" -> 7436201;
+            default -> of(operator).notObject().number();
+        };
+        return location(
+                code, "%s only supports an object as its argument, found %s", operator, Values.typeName(argument));
     }
 
     static CommandException unknown(Function function, String name) {

@@ -11,34 +11,38 @@ import static io.ostraka.core.error.ErrorCode.LOG_BASE_NOT_NUMBER;
 import static io.ostraka.core.error.ErrorCode.LOG_NEEDS_NUMBER;
 import static io.ostraka.core.error.ErrorCode.LOG_OF_BASE;
 import static io.ostraka.core.error.ErrorCode.LOG_OF_NEGATIVE;
-import static io.ostraka.core.error.ErrorCode.MOD_BY_ZERO;
 import static io.ostraka.core.error.ErrorCode.MOD_NEEDS_NUMBERS;
 import static io.ostraka.core.error.ErrorCode.NEEDS_NUMERIC_ARGUMENT;
+import static io.ostraka.core.error.ErrorCode.OVERFLOW;
 import static io.ostraka.core.error.ErrorCode.POWER_BASE_NOT_NUMBER;
 import static io.ostraka.core.error.ErrorCode.POWER_EXPONENT_NOT_NUMBER;
 import static io.ostraka.core.error.ErrorCode.POWER_OF_ZERO;
-import static io.ostraka.core.error.ErrorCode.RAND_TAKES_NOTHING;
 import static io.ostraka.core.error.ErrorCode.ROUND_NEEDS_NUMBER;
 import static io.ostraka.core.error.ErrorCode.ROUND_PLACES_INVALID;
 import static io.ostraka.core.error.ErrorCode.ROUND_PLACES_OUT_OF_RANGE;
 import static io.ostraka.core.error.ErrorCode.SQRT_OF_NEGATIVE;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.query.value.Arithmetic;
+import io.ostraka.query.value.Decimals;
 import io.ostraka.query.value.Values;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.function.DoubleUnaryOperator;
+import java.util.function.LongBinaryOperator;
 import java.util.random.RandomGenerator;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
+import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
+import org.bson.types.Decimal128;
 
 /** Arithmetic on numbers of all types. Null or missing gives null. */
 final class ArithmeticFunctions {
@@ -67,8 +71,8 @@ final class ArithmeticFunctions {
             real("$atan", Math::atan),
             Function.binary("$atan2", ArithmeticFunctions::atan2),
             HyperbolicFunctions.within("$cos", -Double.MAX_VALUE, Double.MAX_VALUE, Math::cos),
-            real("$degreesToRadians", Math::toRadians),
-            real("$radiansToDegrees", Math::toDegrees),
+            scaling("$degreesToRadians", "0.01745329251994329576923690768488613"),
+            scaling("$radiansToDegrees", "57.29577951308232087679815481410517"),
             HyperbolicFunctions.within("$sin", -Double.MAX_VALUE, Double.MAX_VALUE, Math::sin),
             HyperbolicFunctions.within("$tan", -Double.MAX_VALUE, Double.MAX_VALUE, Math::tan));
 
@@ -76,7 +80,7 @@ final class ArithmeticFunctions {
 
     private static BsonValue rand(BsonValue[] arguments, RandomGenerator random) {
         if (arguments.length > 0 && !arguments[0].equals(new BsonDocument())) {
-            throw RAND_TAKES_NOTHING.because("$rand does not currently accept arguments");
+            throw location(arguments[0].isDocument() ? 3040501 : 10065, "$rand does not currently accept arguments");
         }
         return new BsonDouble(random.nextDouble());
     }
@@ -87,13 +91,21 @@ final class ArithmeticFunctions {
                 return BsonNull.VALUE;
             }
             double result = body.applyAsDouble(near(number(name, value)));
-            if (!value.isDecimal128()) {
+            if (!value.isDecimal128() || Values.isNaN(value) && (name.equals("$ln") || name.equals("$log10"))) {
                 return new BsonDouble(result);
             }
-            return Arithmetic.isFinite(value)
-                    ? DecimalFunctions.apply(name, Arithmetic.toBigDecimal(value))
-                    : Arithmetic.toDecimal(result);
+            return DecimalFunctions.apply(name, value.asDecimal128(), result);
         });
+    }
+
+    private static Function scaling(String name, String factor) {
+        BsonValue decimal = Values.of(Decimal128.parse(factor));
+        BsonValue binary = Values.of(Double.parseDouble(factor));
+        return Function.unary(
+                name,
+                value -> Values.isNullish(value)
+                        ? BsonNull.VALUE
+                        : Arithmetic.multiply(number(name, value), value.isDecimal128() ? decimal : binary));
     }
 
     /** A number as a double, which is zero for zero alone: decimals can be smaller than the smallest double. */
@@ -157,34 +169,42 @@ final class ArithmeticFunctions {
         if (value.isDouble()) {
             return new BsonDouble(Math.abs(value.asDouble().getValue()));
         }
-        boolean negative = ValueOrder.ORDER.compare(value, Arithmetic.zeroLike(value)) < 0;
-        return negative ? Arithmetic.subtract(Arithmetic.zeroLike(value), value) : value;
+        if (value.isDecimal128()) {
+            return Decimals.withSign(value.asDecimal128(), false);
+        }
+        return Decimals.isNegative(value) ? Arithmetic.subtract(new BsonInt32(0), value) : value;
     }
 
     private static BsonValue add(BsonValue[] arguments) {
-        BsonValue sum = new org.bson.BsonInt32(0);
-        BsonDateTime date = null;
+        BsonValue sum = new BsonInt32(0);
         for (BsonValue value : arguments) {
             if (Values.isNullish(value)) {
                 return BsonNull.VALUE;
             }
             if (value.isDateTime()) {
-                if (date != null) {
+                if (sum.isDateTime()) {
                     throw ADD_ONE_DATE.because("only one date allowed in an $add expression");
                 }
-                date = value.asDateTime();
+                sum = shifted(value.asDateTime(), sum, Math::addExact);
             } else if (Values.isNumber(value)) {
-                sum = Arithmetic.add(sum, value);
+                sum = sum.isDateTime() ? shifted(sum.asDateTime(), value, Math::addExact) : Arithmetic.add(sum, value);
             } else {
                 throw TYPE_MISMATCH.because("$add only supports numeric or date types, not %s", Values.typeName(value));
             }
         }
-        return date == null ? sum : shifted(date, sum, 1);
+        return sum;
     }
 
-    private static BsonValue shifted(BsonDateTime date, BsonValue millis, int sign) {
-        long by = millis.isDouble() ? Math.round(millis.asDouble().getValue()) : Values.toLong(millis);
-        return new BsonDateTime(date.getValue() + sign * by);
+    private static BsonValue shifted(BsonDateTime date, BsonValue millis, LongBinaryOperator operator) {
+        BsonValue whole = round("$add", millis, 0, millis.isDouble() ? RoundingMode.HALF_UP : RoundingMode.HALF_EVEN);
+        if (!Values.isWhole(whole)) {
+            throw OVERFLOW.because("date overflow");
+        }
+        try {
+            return new BsonDateTime(operator.applyAsLong(date.getValue(), Values.toLong(whole)));
+        } catch (ArithmeticException e) {
+            throw OVERFLOW.because("date overflow");
+        }
     }
 
     private static BsonValue subtract(BsonValue one, BsonValue other) {
@@ -195,11 +215,12 @@ final class ArithmeticFunctions {
             return Arithmetic.subtract(one, other);
         }
         if (one.isDateTime() && other.isDateTime()) {
-            return new BsonInt64(
-                    one.asDateTime().getValue() - other.asDateTime().getValue());
+            return Arithmetic.subtract(
+                    new BsonInt64(one.asDateTime().getValue()),
+                    new BsonInt64(other.asDateTime().getValue()));
         }
         if (one.isDateTime() && Values.isNumber(other)) {
-            return shifted(one.asDateTime(), other, -1);
+            return shifted(one.asDateTime(), other, Math::subtractExact);
         }
         throw TYPE_MISMATCH.because("can't $subtract %s from %s", Values.typeName(other), Values.typeName(one));
     }
@@ -226,16 +247,10 @@ final class ArithmeticFunctions {
             throw TYPE_MISMATCH.because(
                     "$divide only supports numeric types, not %s and %s", Values.typeName(one), Values.typeName(other));
         }
-        if (Values.toDouble(other) == 0) {
+        if (!Values.isTrue(other)) {
             throw BAD_VALUE.because("can't $divide by zero");
         }
-        if ((one.isDecimal128() || other.isDecimal128()) && Arithmetic.isFinite(one) && Arithmetic.isFinite(other)) {
-            BigDecimal quotient =
-                    Arithmetic.toBigDecimal(one).divide(Arithmetic.toBigDecimal(other), Arithmetic.DECIMAL);
-            return Arithmetic.toDecimal(quotient);
-        }
-        double quotient = Values.toDouble(one) / Values.toDouble(other);
-        return one.isDecimal128() || other.isDecimal128() ? Arithmetic.toDecimal(quotient) : new BsonDouble(quotient);
+        return Arithmetic.divide(one, other);
     }
 
     private static BsonValue mod(BsonValue one, BsonValue other) {
@@ -246,13 +261,11 @@ final class ArithmeticFunctions {
             throw MOD_NEEDS_NUMBERS.because(
                     "$mod only supports numeric types, not %s and %s", Values.typeName(one), Values.typeName(other));
         }
-        if (Values.toDouble(other) == 0) {
-            throw MOD_BY_ZERO.because("can't $mod by zero");
+        if (!Values.isTrue(other)) {
+            throw location(one.isDecimal128() || other.isDecimal128() ? 5733415 : 16610, "can't $mod by zero");
         }
         if (one.isDecimal128() || other.isDecimal128()) {
-            return Arithmetic.isFinite(one) && Arithmetic.isFinite(other)
-                    ? Arithmetic.toDecimal(Arithmetic.toBigDecimal(one).remainder(Arithmetic.toBigDecimal(other)))
-                    : Arithmetic.toDecimal(Values.toDouble(one) % Values.toDouble(other));
+            return Decimals.remainder(one, other);
         }
         if (one.isDouble() || other.isDouble()) {
             return new BsonDouble(Values.toDouble(one) % Values.toDouble(other));
@@ -265,10 +278,14 @@ final class ArithmeticFunctions {
         if (Values.isNullish(value) || Values.isNullish(base)) {
             return BsonNull.VALUE;
         }
-        double number = positive("$log", near(number("$log", value, LOG_NEEDS_NUMBER)));
+        double number = near(number("$log", value, LOG_NEEDS_NUMBER));
         double of = near(number("$log", base, LOG_BASE_NOT_NUMBER));
+        positive("$log", number);
         if (of <= 0 || ValueOrder.ORDER.compare(base, new BsonDouble(1)) == 0) {
             throw LOG_OF_BASE.because("$log's base must be a positive number not equal to 1");
+        }
+        if (Double.isNaN(number) || Double.isNaN(of)) {
+            return new BsonDouble(Double.NaN);
         }
         return areDecimal(value, base)
                 ? DecimalFunctions.log(Arithmetic.toBigDecimal(value), Arithmetic.toBigDecimal(base))
@@ -284,15 +301,16 @@ final class ArithmeticFunctions {
         if (of == 0 && to < 0) {
             throw POWER_OF_ZERO.because("$pow cannot take a base of 0 and a negative exponent");
         }
-        if (Arithmetic.areWholeTypes(base, exponent) && to >= 0) {
-            BsonValue whole = wholePower(base, exponent.asNumber().longValue());
+        if (Arithmetic.areWholeTypes(base, exponent) && (to >= 0 || Math.abs(of) == 1)) {
+            long power = exponent.asNumber().longValue();
+            BsonValue whole = wholePower(base, power < 0 ? power & 1 : power);
             if (!whole.isDouble()) {
-                return whole;
+                return exponent.isInt64() ? new BsonInt64(Values.toLong(whole)) : whole;
             }
         }
         return areDecimal(base, exponent)
                 ? DecimalFunctions.pow(Arithmetic.toBigDecimal(base), Arithmetic.toBigDecimal(exponent))
-                : like(base, exponent, Math.pow(of, to));
+                : like(base, exponent, of == 1 || of == -1 && Double.isInfinite(to) ? 1 : Math.pow(of, to));
     }
 
     /** By squaring; a double once 64 bits do not hold it. */
@@ -316,9 +334,10 @@ final class ArithmeticFunctions {
         }
         double y = near(number("$atan2", one, ATAN2_FIRST_NOT_NUMBER));
         double x = near(number("$atan2", other, ATAN2_SECOND_NOT_NUMBER));
-        return areDecimal(one, other) && (x != 0 || y != 0)
-                ? DecimalFunctions.atan2(Arithmetic.toBigDecimal(one), Arithmetic.toBigDecimal(other))
-                : like(one, other, Math.atan2(y, x));
+        if (!one.isDecimal128() && !other.isDecimal128() || Double.isNaN(x) || Double.isNaN(y)) {
+            return like(one, other, Math.atan2(y, x));
+        }
+        return DecimalFunctions.atan2(one, other);
     }
 
     private static Function rounding(String name, RoundingMode mode) {
@@ -326,24 +345,26 @@ final class ArithmeticFunctions {
     }
 
     private static BsonValue places(String name, BsonValue[] arguments, RoundingMode mode) {
+        if (Values.isNullish(arguments[0])) {
+            return BsonNull.VALUE;
+        }
+        number(name, arguments[0], ROUND_NEEDS_NUMBER);
         if (arguments.length == 2 && Values.isNullish(arguments[1])) {
             return BsonNull.VALUE;
         }
         int places = 0;
         if (arguments.length == 2) {
-            if (!Values.isNumber(arguments[1]) || !Values.isWhole(arguments[1])) {
+            long wanted = Conversions.coerceToLong(arguments[1]);
+            if (!Values.isWholeInt(arguments[1])) {
                 throw ROUND_PLACES_INVALID.because("precision argument to %s must be a integral value", name);
             }
-            long wanted = Values.toLong(arguments[1]);
             if (wanted < -20 || wanted > 100) {
                 throw ROUND_PLACES_OUT_OF_RANGE.because(
                         "cannot apply %s with precision value %d value must be in [-20, 100]", name, wanted);
             }
             places = (int) wanted;
         }
-        if (!Values.isNullish(arguments[0])) {
-            number(name, arguments[0], ROUND_NEEDS_NUMBER);
-        }
+
         return round(name, arguments[0], places, mode);
     }
 
@@ -360,11 +381,16 @@ final class ArithmeticFunctions {
         BigDecimal rounded = exact.setScale(places, mode);
         return switch (value.getBsonType()) {
             case INT32 -> Values.integer(rounded.longValue());
-            case INT64 -> new BsonInt64(rounded.longValueExact());
+            case INT64 -> {
+                if (rounded.toBigInteger().bitLength() >= Long.SIZE) {
+                    throw location(51080, "the result of %s does not fit into a long", name);
+                }
+                yield new BsonInt64(rounded.longValue());
+            }
             case DOUBLE ->
                 new BsonDouble(
                         Math.copySign(rounded.doubleValue(), value.asDouble().getValue())); // nothing below zero is -0
-            default -> Arithmetic.toDecimal(rounded);
+            default -> Decimals.signed(rounded, Decimals.isNegative(value));
         };
     }
 }

@@ -33,17 +33,20 @@ import static io.ostraka.core.error.ErrorCode.ZIP_DEFAULTS_WITHOUT_LONGEST;
 import static io.ostraka.core.error.ErrorCode.ZIP_INPUTS_NOT_ARRAY;
 import static io.ostraka.core.error.ErrorCode.ZIP_LONGEST_NOT_BOOLEAN;
 import static io.ostraka.core.error.ErrorCode.ZIP_NEEDS_ARRAYS;
+import static io.ostraka.core.error.ErrorCode.ZIP_NEEDS_INPUTS;
+import static io.ostraka.core.error.ErrorCode.location;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.query.sort.SortPattern;
+import io.ostraka.query.sort.ElementOrder;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import org.bson.BsonArray;
+import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
@@ -233,7 +236,7 @@ final class ArrayFunctions {
         long first = whole("$slice", arguments[1], SLICE_SECOND_NOT_NUMBER, SLICE_SECOND_NOT_WHOLE);
         long count = arguments.length > 2
                 ? whole("$slice", arguments[2], SLICE_THIRD_NOT_NUMBER, SLICE_THIRD_NOT_WHOLE)
-                : Math.abs(first);
+                : Math.abs(Math.max(first, -Long.MAX_VALUE));
         if (arguments.length > 2 && count <= 0) {
             throw SLICE_OF_NOTHING.because("Third argument to $slice must be positive: %d", count);
         }
@@ -244,6 +247,7 @@ final class ArrayFunctions {
     }
 
     private static BsonValue sort(BsonValue[] arguments, RunContext context) {
+        Comparator<BsonValue> order = sortOrder(arguments[1], context);
         if (Values.isNullish(arguments[0])) {
             return BsonNull.VALUE;
         }
@@ -253,23 +257,16 @@ final class ArrayFunctions {
                     Values.typeName(arguments[0]));
         }
         List<BsonValue> all = new ArrayList<>(arguments[0].asArray());
-        BsonValue by = arguments[1];
-        if (by.isDocument()) {
-            SortPattern pattern = SortPattern.parse(RawDocument.of(by.asDocument()));
-            all.sort(Comparator.comparing(each -> pattern.keyOf(
-                    each.isDocument() ? RawDocument.of(each.asDocument()) : RawDocument.EMPTY, context.collation())));
-        } else if (Values.isNumber(by) && Math.abs(Values.toDouble(by)) == 1) {
-            Comparator<BsonValue> order = context.collation().order();
-            all.sort(Values.toDouble(by) > 0 ? order : order.reversed());
-        } else {
-            throw SORT_ARRAY_INVALID.because("$sortArray needs 1, -1 or a document as 'sortBy'");
-        }
+        all.sort(order);
         return new BsonArray(all);
     }
 
     private static void checkZip(BsonValue[] arguments) {
         if (!arguments[0].isArray()) {
             throw ZIP_INPUTS_NOT_ARRAY.because("$zip: 'inputs' must be an array of arrays");
+        }
+        if (arguments[0].asArray().isEmpty()) {
+            throw ZIP_NEEDS_INPUTS.because("$zip requires at least one input array");
         }
         if (!Values.isMissing(arguments[1]) && !arguments[1].isBoolean()) {
             throw ZIP_LONGEST_NOT_BOOLEAN.because("$zip: 'useLongestLength' must be a bool");
@@ -316,5 +313,22 @@ final class ArrayFunctions {
             zipped.add(row);
         }
         return zipped;
+    }
+
+    private static Comparator<BsonValue> sortOrder(BsonValue by, RunContext context) {
+        if (by instanceof BsonDocument fields) {
+            if (!fields.values().stream().allMatch(ArrayFunctions::isDirection)
+                    || fields.keySet().stream()
+                            .anyMatch(name -> FieldPath.of(name).hasEmptyPart())) {
+                throw location(2942505, "$sortArray needs field paths with the value 1 or -1 in 'sortBy'");
+            }
+        } else if (!isDirection(by)) {
+            throw location(Values.isNumber(by) ? 2942506 : 2942507, "$sortArray needs 1, -1 or a document as 'sortBy'");
+        }
+        return ElementOrder.of(by, context.collation());
+    }
+
+    private static boolean isDirection(BsonValue value) {
+        return Values.isNumber(value) && Math.abs(Values.toDouble(value)) == 1;
     }
 }

@@ -1,7 +1,7 @@
 package io.ostraka.query.expression;
 
 import static io.ostraka.core.error.ErrorCode.CONVERSION_FAILURE;
-import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.query.value.Values;
 import java.nio.ByteBuffer;
@@ -9,6 +9,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.bson.BsonBinary;
@@ -24,6 +25,8 @@ final class BinaryText {
 
     private static final byte UUID_KIND = BsonBinarySubType.UUID_STANDARD.getValue();
 
+    private static final Set<String> FORMATS = Set.of("auto", "base64", "base64url", "hex", "utf8", "uuid");
+
     private BinaryText() {}
 
     /** The kind of binary data that {@code to} asks for, 0 where it names none. */
@@ -33,16 +36,18 @@ final class BinaryText {
         }
         BsonValue kind = words.get("subtype");
         if (!Values.isNumber(kind) || !Values.isWhole(kind) || Values.toLong(kind) < 0 || Values.toLong(kind) > 255) {
-            throw FAILED_TO_PARSE.because("In $convert, the 'subtype' must be 0 to 255, not %s", Values.show(kind));
+            throw location(
+                    Values.isNumber(kind) ? 4341107 : 4341108,
+                    "In $convert, the 'subtype' must be 0 to 255, not %s",
+                    Values.show(kind));
         }
         return (byte) Values.toLong(kind);
     }
 
     private static String format(BsonValue format, BsonValue input, String to) {
         if (Values.isNullish(format)) {
-            throw CONVERSION_FAILURE.because(
-                    "Format must be specified when converting from '%s' to '%s' in $convert with no onError value",
-                    Values.typeName(input), to);
+            throw location(
+                    4341115, "Format must be specified when converting from '%s' to '%s'", Values.typeName(input), to);
         }
         return format.isString() ? format.asString().getValue() : Values.show(format);
     }
@@ -64,7 +69,7 @@ final class BinaryText {
                         }
                         yield uuid(data);
                     }
-                    default -> throw unknown(format);
+                    default -> throw failure(binary, "string");
                 });
     }
 
@@ -85,8 +90,8 @@ final class BinaryText {
     }
 
     static BsonValue binary(BsonValue value, byte kind, BsonValue format) {
-        if (value.isBinary() && value.asBinary().getType() == kind) {
-            return value;
+        if (value.isBinary() && (kind != UUID_KIND || value.asBinary().getData().length == 16)) {
+            return new BsonBinary(kind, value.asBinary().getData());
         }
         if (!value.isString()) {
             throw failure(value, "binData");
@@ -105,7 +110,7 @@ final class BinaryText {
                         case "hex" -> HexFormat.of().parseHex(text);
                         case "utf8" -> text.getBytes(StandardCharsets.UTF_8);
                         case "uuid" -> parsed(value).getData();
-                        default -> throw unknown(format);
+                        default -> throw failure(value, "binData");
                     });
         } catch (IllegalArgumentException e) {
             throw failure(value, "binData");
@@ -120,10 +125,16 @@ final class BinaryText {
         return new BsonBinary(UUID.fromString(value.asString().getValue()));
     }
 
-    private static RuntimeException unknown(BsonValue format) {
-        return FAILED_TO_PARSE.because(
-                "In $convert, the 'format' is one of auto, base64, base64url, hex, utf8 and uuid, not %s",
-                Values.show(format));
+    static void checkFormat(BsonValue format) {
+        if (Values.isNullish(format)) {
+            return;
+        }
+        if (!format.isString()) {
+            throw location(4341114, "$convert requires that 'format' be a string, found: %s", Values.typeName(format));
+        }
+        if (!FORMATS.contains(format.asString().getValue())) {
+            throw location(4341125, "Invalid 'format' argument for $convert: %s", Values.show(format));
+        }
     }
 
     private static RuntimeException failure(BsonValue value, String type) {

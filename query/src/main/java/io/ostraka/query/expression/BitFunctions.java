@@ -1,5 +1,6 @@
 package io.ostraka.query.expression;
 
+import static io.ostraka.core.error.ErrorCode.NEEDS_NUMERIC_ARGUMENT;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.query.value.Values;
@@ -24,18 +25,15 @@ final class BitFunctions {
         return Function.of(name, 0, Integer.MAX_VALUE, (arguments, _) -> {
             long bits = ofNothing;
             boolean isLong = false;
-            boolean isNull = false;
+
             for (BsonValue value : arguments) {
                 if (Values.isNullish(value)) {
-                    isNull = true;
-                    continue;
+                    return BsonNull.VALUE;
                 }
                 bits = operator.applyAsLong(bits, bits(name, value));
                 isLong |= value.isInt64();
             }
-            if (isNull) {
-                return BsonNull.VALUE;
-            }
+
             return isLong ? new BsonInt64(bits) : new BsonInt32((int) bits);
         });
     }
@@ -43,6 +41,9 @@ final class BitFunctions {
     private static BsonValue not(BsonValue value) {
         if (Values.isNullish(value)) {
             return BsonNull.VALUE;
+        }
+        if (!Values.isNumber(value)) {
+            throw NEEDS_NUMERIC_ARGUMENT.because("$bitNot only supports numeric types, not %s", Values.typeName(value));
         }
         long bits = ~bits("$bitNot", value);
         return value.isInt64() ? new BsonInt64(bits) : new BsonInt32((int) bits);

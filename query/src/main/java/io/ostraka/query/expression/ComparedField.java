@@ -2,6 +2,7 @@ package io.ostraka.query.expression;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.value.Values;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +22,13 @@ public record ComparedField(FieldPath path, String operator, BsonValue constant)
 
     /** What constants are often made of: functions of nothing but their arguments. */
     private static final Set<String> OF_CONSTANTS = Set.of(
+            "$abs",
             "$add",
+            "$ceil",
+            "$floor",
+            "$pow",
+            "$dateFromParts",
+            "$dateFromString",
             "$concat",
             "$dateAdd",
             "$dateSubtract",
@@ -63,9 +70,12 @@ public record ComparedField(FieldPath path, String operator, BsonValue constant)
     }
 
     /** What has the same value for all documents; nothing where it has an error, which belongs to the run. */
-    private static Optional<BsonValue> constant(Expression expression) {
+    public static Optional<BsonValue> constant(Expression expression) {
         if (expression instanceof Expression.Literal(var value)) {
             return Optional.of(value);
+        }
+        if (expression instanceof Expression.FirstPresent(var parts)) {
+            return constant(parts.getFirst()).filter(value -> !Values.isNullish(value));
         }
         if (!(expression instanceof Expression.Call(var function, var arguments))
                 || !OF_CONSTANTS.contains(function.name())) {

@@ -3,14 +3,17 @@ package io.ostraka.query.expression;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.CONVERSION_FAILURE;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.query.date.DateFormat;
+import io.ostraka.query.date.DateParser;
+import io.ostraka.query.date.DateZone;
 import io.ostraka.query.value.Arithmetic;
+import io.ostraka.query.value.Decimals;
 import io.ostraka.query.value.Values;
 import java.math.BigDecimal;
-import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Set;
 import org.bson.BsonBinarySubType;
 import org.bson.BsonBoolean;
 import org.bson.BsonDateTime;
@@ -22,6 +25,7 @@ import org.bson.BsonInt64;
 import org.bson.BsonNull;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
+import org.bson.BsonType;
 import org.bson.BsonValue;
 import org.bson.types.Decimal128;
 import org.bson.types.ObjectId;
@@ -46,17 +50,12 @@ final class Conversions {
             Function.unary("$toUUID", Conversions::toUuid),
             Function.unary("$type", value -> new BsonString(Values.typeName(value))));
 
-    private static final Set<String> TARGETS =
-            Set.of("binData", "bool", "date", "decimal", "double", "int", "long", "objectId", "string");
-
     private Conversions() {}
 
     private static BsonValue toUuid(BsonValue value) {
-        if (Values.isNullish(value)) {
-            return BsonNull.VALUE;
-        }
-        boolean isUuid = value.isBinary() && value.asBinary().getType() == BsonBinarySubType.UUID_STANDARD.getValue();
-        return isUuid ? value : BinaryText.parsed(value);
+        return Values.isNullish(value)
+                ? BsonNull.VALUE
+                : BinaryText.binary(value, BsonBinarySubType.UUID_STANDARD.getValue(), new BsonString("uuid"));
     }
 
     private static Function to(String name, String type) {
@@ -64,24 +63,28 @@ final class Conversions {
     }
 
     private static BsonValue convert(BsonValue[] arguments) {
-        if (Values.isNullish(arguments[0])) {
-            return Values.isMissing(arguments[3]) ? BsonNull.VALUE : arguments[3];
+        BsonValue input = arguments[0];
+        BsonValue format = arguments[4];
+        BsonValue to =
+                arguments[1] instanceof BsonDocument options ? options.get("type", BsonNull.VALUE) : arguments[1];
+        String type = Values.isNullish(to) ? "" : target(to);
+        byte subtype = type.equals("binData") ? BinaryText.kind(arguments[1]) : 0;
+        if (Values.isNullish(input)) {
+            return Function.isOmitted(arguments[3]) ? BsonNull.VALUE : arguments[3];
         }
-        if (Values.isNullish(arguments[1])) {
+        if (type.isEmpty()) {
             return BsonNull.VALUE;
         }
-        boolean worded = arguments[1] instanceof BsonDocument words && words.containsKey("type");
-        String type = target(worded ? arguments[1].asDocument().get("type") : arguments[1]);
-        byte kind = BinaryText.kind(arguments[1]);
+        BinaryText.checkFormat(format);
         try {
             if (type.equals("binData")) {
-                return BinaryText.binary(arguments[0], kind, arguments[4]);
+                return BinaryText.binary(input, subtype, format);
             }
-            return type.equals("string") && arguments[0].isBinary()
-                    ? BinaryText.text(arguments[0].asBinary(), arguments[4])
-                    : convert(arguments[0], type);
+            return type.equals("string") && input.isBinary()
+                    ? BinaryText.text(input.asBinary(), format)
+                    : convert(input, type);
         } catch (CommandException e) {
-            if (Values.isMissing(arguments[2])) {
+            if (Function.isOmitted(arguments[2])) {
                 throw e;
             }
             return arguments[2];
@@ -91,18 +94,15 @@ final class Conversions {
     private static String target(BsonValue to) {
         if (to.isString()) {
             String name = to.asString().getValue();
-            if (!TARGETS.contains(name)) {
-                throw (Values.typeNumber(name) == 0 ? BAD_VALUE : CONVERSION_FAILURE)
-                        .because("Unsupported conversion target or unknown type name: %s", name);
+            if (Values.typeNumber(name) == 0 && !name.equals("missing")) {
+                throw BAD_VALUE.because("Unknown type name: %s", name);
             }
             return name;
         }
-        for (String name : TARGETS) {
-            if (Values.isNumber(to) && Values.isWhole(to) && Values.typeNumber(name) == Values.toLong(to)) {
-                return name;
-            }
+        if (!Values.isWholeInt(to) || Values.isTrue(to) && !Values.isTypeNumber((int) Values.toLong(to))) {
+            throw FAILED_TO_PARSE.because("$convert's 'to' argument must be a known type, but is %s", Values.show(to));
         }
-        throw FAILED_TO_PARSE.because("$convert's 'to' argument must be a known type, but is %s", Values.show(to));
+        return Values.typeName(BsonType.findByValue((int) Values.toLong(to) & 0xFF));
     }
 
     static BsonValue convert(BsonValue value, String type) {
@@ -121,7 +121,8 @@ final class Conversions {
             case "double" -> real(value);
             case "decimal" -> decimal(value);
             case "date" -> date(value);
-            default -> objectId(value);
+            case "objectId" -> objectId(value);
+            default -> throw failure(value, type);
         };
     }
 
@@ -137,39 +138,22 @@ final class Conversions {
             case BOOLEAN -> new BsonString(value.asBoolean().getValue() ? "true" : "false");
             case OBJECT_ID -> new BsonString(value.asObjectId().getValue().toHexString());
             case DATE_TIME ->
-                new BsonString(DateFormat.ISO.format(value.asDateTime().getValue(), ZoneOffset.UTC));
-            case INT32, INT64, DOUBLE, DECIMAL128 -> new BsonString(numberText(value));
+                new BsonString(DateFormat.ISO.format(value.asDateTime().getValue(), DateZone.UTC));
+            case INT32, INT64, DOUBLE, DECIMAL128 -> new BsonString(NumberText.shortest(value));
             case BINARY -> BinaryText.text(value.asBinary(), new BsonString("auto"));
             default -> throw failure(value, "string");
         };
     }
 
-    /** A number as text: whole doubles without a point. */
-    static String numberText(BsonValue number) {
-        return switch (number.getBsonType()) {
-            case DOUBLE -> {
-                double real = number.asDouble().getValue();
-                if (Double.isInfinite(real) || Double.isNaN(real)) {
-                    yield Double.isNaN(real) ? "NaN" : real > 0 ? "Infinity" : "-Infinity";
-                }
-                if (real == Math.rint(real) && Math.abs(real) < 1e15) {
-                    yield real == 0 && 1 / real < 0 ? "-0" : Long.toString((long) real);
-                }
-                // Java's digits are the fewest that mean the number; it only writes small exponents another way.
-                BigDecimal digits = new BigDecimal(Double.toString(real)).stripTrailingZeros();
-                int exponent = digits.precision() - digits.scale() - 1;
-                if (exponent >= -5 && exponent < 16) {
-                    yield digits.toPlainString();
-                }
-                String mantissa = digits.movePointLeft(exponent).toPlainString();
-                yield mantissa
-                        + (exponent < 0 ? "e-" : "e+")
-                        + (Math.abs(exponent) < 10 ? "0" : "")
-                        + Math.abs(exponent);
-            }
-            case DECIMAL128 -> number.asDecimal128().getValue().toString();
-            default -> Long.toString(number.asNumber().longValue());
-        };
+    /** Truncates an operand that must be a number in the range of a long. */
+    static long coerceToLong(BsonValue value) {
+        if (!Values.isNumber(value)) {
+            throw location(16004, "can't convert from BSON type %s to long", Values.typeName(value));
+        }
+        if (value.isDouble() && !Values.isWhole(value) && !(Math.abs(Values.toDouble(value)) < 0x1p63)) {
+            throw location(31109, "Can't coerce out of range value %s to long", Values.show(value));
+        }
+        return Values.toLong(value);
     }
 
     private static BsonInt64 whole(BsonValue value, String type) {
@@ -185,7 +169,7 @@ final class Conversions {
                                 : Arithmetic.toBigDecimal(value)
                         : null;
                 if (exact == null
-                        || exact.precision() - exact.scale() > 20
+                        || exact.signum() != 0 && exact.precision() - exact.scale() > 20
                         || exact.toBigInteger().bitLength() > 63) {
                     throw failure(value, type);
                 }
@@ -197,7 +181,7 @@ final class Conversions {
                 throw failure(value, type);
             case STRING:
                 try {
-                    return new BsonInt64(Long.parseLong(value.asString().getValue()));
+                    return new BsonInt64(NumberText.parseLong(value.asString().getValue()));
                 } catch (NumberFormatException e) {
                     throw failure(value, type);
                 }
@@ -210,18 +194,18 @@ final class Conversions {
         return switch (value.getBsonType()) {
             case DOUBLE -> value;
             case BOOLEAN -> new BsonDouble(value.asBoolean().getValue() ? 1 : 0);
-            case INT32, INT64, DECIMAL128 -> new BsonDouble(Values.toDouble(value));
+            case INT32, INT64, DECIMAL128 -> {
+                double number = Values.toDouble(value);
+                if (Double.isInfinite(number) && Arithmetic.isFinite(value) || number == 0 && Values.isTrue(value)) {
+                    throw failure(value, "double");
+                }
+                yield new BsonDouble(number);
+            }
             case DATE_TIME -> new BsonDouble(value.asDateTime().getValue());
             case STRING -> {
                 String text = value.asString().getValue();
                 try {
-                    // Java's own suffixes and hexadecimal forms are no numbers here.
-                    if (text.isEmpty()
-                            || !text.strip().equals(text)
-                            || "dDfFxX".indexOf(text.charAt(text.length() - 1)) >= 0) {
-                        throw failure(value, "double");
-                    }
-                    yield new BsonDouble(Double.parseDouble(text));
+                    yield new BsonDouble(NumberText.parseDouble(text));
                 } catch (NumberFormatException e) {
                     throw failure(value, "double");
                 }
@@ -236,12 +220,12 @@ final class Conversions {
             case BOOLEAN -> new BsonDecimal128(new Decimal128(value.asBoolean().getValue() ? 1 : 0));
             case INT32, INT64 ->
                 new BsonDecimal128(new Decimal128(value.asNumber().longValue()));
-            case DOUBLE -> ofDouble(value.asDouble().getValue());
+            case DOUBLE -> Decimals.of(value);
             case DATE_TIME ->
                 new BsonDecimal128(new Decimal128(value.asDateTime().getValue()));
             case STRING -> {
                 try {
-                    yield new BsonDecimal128(Decimal128.parse(value.asString().getValue()));
+                    yield NumberText.parseDecimal(value.asString().getValue());
                 } catch (NumberFormatException e) {
                     throw failure(value, "decimal");
                 }
@@ -250,26 +234,14 @@ final class Conversions {
         };
     }
 
-    /** A double has 15 digits that count, and they are all shown. */
-    private static BsonValue ofDouble(double value) {
-        BsonValue decimal = Arithmetic.toDecimal(value);
-        if (value == 0 || !Arithmetic.isFinite(decimal)) {
-            return decimal;
-        }
-        BigDecimal digits = Arithmetic.toBigDecimal(decimal);
-        return Arithmetic.toDecimal(digits.setScale(digits.scale() + 15 - digits.precision()));
-    }
-
     private static BsonValue date(BsonValue value) {
         return switch (value.getBsonType()) {
             case DATE_TIME -> value;
             case INT64, DOUBLE, DECIMAL128 ->
                 new BsonDateTime(whole(value, "date").getValue());
-            case TIMESTAMP -> new BsonDateTime(value.asTimestamp().getTime() * 1000L);
-            case OBJECT_ID ->
-                new BsonDateTime(value.asObjectId().getValue().getDate().getTime());
+            case TIMESTAMP, OBJECT_ID -> new BsonDateTime(DateArguments.millis(value));
             case STRING ->
-                new BsonDateTime(DateWords.read(value.asString().getValue(), ZoneOffset.UTC, false)
+                new BsonDateTime(DateParser.parse(value.asString().getValue(), DateZone.UTC)
                         .orElseThrow(() -> failure(value, "date")));
             default -> throw failure(value, "date");
         };

@@ -3,44 +3,41 @@ package io.ostraka.query.expression;
 import static io.ostraka.core.error.ErrorCode.CONVERSION_FAILURE;
 import static io.ostraka.core.error.ErrorCode.DATE_ADD_AMOUNT_NOT_WHOLE;
 import static io.ostraka.core.error.ErrorCode.DATE_ADD_NEEDS_DATE;
-import static io.ostraka.core.error.ErrorCode.DATE_ADD_UNIT_NOT_STRING;
 import static io.ostraka.core.error.ErrorCode.DATE_DIFF_NEEDS_DATES;
-import static io.ostraka.core.error.ErrorCode.DATE_DIFF_NEEDS_UNIT;
 import static io.ostraka.core.error.ErrorCode.DATE_FROM_PARTS_NEEDS_YEAR;
 import static io.ostraka.core.error.ErrorCode.DATE_NEEDS_STRING;
 import static io.ostraka.core.error.ErrorCode.DATE_PARTS_MIXED;
 import static io.ostraka.core.error.ErrorCode.DATE_PART_NOT_WHOLE;
-import static io.ostraka.core.error.ErrorCode.DATE_TRUNC_BIN_NOT_POSITIVE;
-import static io.ostraka.core.error.ErrorCode.DATE_TRUNC_BIN_NOT_WHOLE;
 import static io.ostraka.core.error.ErrorCode.DATE_TRUNC_NEEDS_A_DATE;
-import static io.ostraka.core.error.ErrorCode.DATE_TRUNC_UNIT_NOT_STRING;
-import static io.ostraka.core.error.ErrorCode.DATE_UNIT_INVALID;
-import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.INCREMENT_OF_TIMESTAMP;
 import static io.ostraka.core.error.ErrorCode.ISO_DATE_PARTS_MIXED;
 import static io.ostraka.core.error.ErrorCode.ISO_NOT_BOOLEAN;
 import static io.ostraka.core.error.ErrorCode.ISO_WEEK_YEAR_OUT_OF_RANGE;
 import static io.ostraka.core.error.ErrorCode.SECOND_OF_TIMESTAMP;
-import static io.ostraka.core.error.ErrorCode.TIME_ZONE_INVALID;
-import static io.ostraka.core.error.ErrorCode.TIME_ZONE_NOT_STRING;
-import static io.ostraka.core.error.ErrorCode.WRONG_DATE_ARGUMENT;
 import static io.ostraka.core.error.ErrorCode.YEAR_OUT_OF_RANGE;
+import static io.ostraka.core.error.ErrorCode.location;
+import static io.ostraka.query.expression.DateArguments.anyNull;
+import static io.ostraka.query.expression.DateArguments.millis;
+import static io.ostraka.query.expression.DateArguments.unit;
+import static io.ostraka.query.expression.DateArguments.weekStart;
+import static io.ostraka.query.expression.DateArguments.zone;
 
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.query.date.DateFields;
+import io.ostraka.query.date.DateFormat;
+import io.ostraka.query.date.DateFormatParser;
+import io.ostraka.query.date.DateParser;
+import io.ostraka.query.date.DateUnit;
+import io.ostraka.query.date.DateZone;
 import io.ostraka.query.value.Values;
 import java.time.DateTimeException;
 import java.time.DayOfWeek;
-import java.time.Instant;
 import java.time.LocalDate;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
+import java.time.LocalDateTime;
 import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
 import java.time.temporal.IsoFields;
-import java.time.temporal.TemporalAdjusters;
 import java.util.List;
-import java.util.Locale;
 import java.util.OptionalLong;
 import java.util.function.LongFunction;
 import java.util.function.ToLongFunction;
@@ -144,174 +141,70 @@ final class DateFunctions {
         return value.asTimestamp();
     }
 
-    private static Function part(String name, ToLongFunction<ZonedDateTime> part) {
+    private static Function part(String name, ToLongFunction<LocalDateTime> part) {
         return part(name, part, Values::integer);
     }
 
     private static Function part(
-            String name, ToLongFunction<ZonedDateTime> part, LongFunction<? extends BsonValue> type) {
+            String name, ToLongFunction<LocalDateTime> part, LongFunction<? extends BsonValue> type) {
         return Function.named(name, 1, PART_ARGUMENTS, (arguments, _) -> {
             if (Values.isNullish(arguments[0]) || arguments[1].isNull()) {
                 return BsonNull.VALUE;
             }
-            return type.apply(part.applyAsLong(date(arguments[0], arguments[1])));
+            if (!Values.isMissing(arguments[1]) && !arguments[1].isString()) {
+                throw location(
+                        40533,
+                        "%s requires a string for the timezone argument, but was given %s",
+                        name,
+                        Values.typeName(arguments[1]));
+            }
+            return type.apply(part.applyAsLong(zone(arguments[1]).toLocal(millis(arguments[0]))));
         });
     }
 
-    private static ZonedDateTime date(BsonValue value, BsonValue zone) {
-        return date(value, zone, WRONG_DATE_ARGUMENT);
-    }
-
-    private static ZonedDateTime date(BsonValue value, BsonValue zone, ErrorCode code) {
-        return Instant.ofEpochMilli(millis(value, code)).atZone(zone(zone));
-    }
-
-    private static long millis(BsonValue value) {
-        return millis(value, WRONG_DATE_ARGUMENT);
-    }
-
-    private static long millis(BsonValue value, ErrorCode code) {
-        return switch (value.getBsonType()) {
-            case DATE_TIME -> value.asDateTime().getValue();
-            case TIMESTAMP -> value.asTimestamp().getTime() * 1000L;
-            case OBJECT_ID -> value.asObjectId().getValue().getDate().getTime();
-            default -> throw code.because("can't convert from BSON type %s to Date", Values.typeName(value));
-        };
-    }
-
-    private static ZoneId zone(BsonValue zone) {
-        if (Values.isMissing(zone)) {
-            return ZoneOffset.UTC;
-        }
-        if (!zone.isString()) {
-            throw TIME_ZONE_NOT_STRING.because("timezone must evaluate to a string, found %s", Values.typeName(zone));
-        }
-        try {
-            return ZoneId.of(zone.asString().getValue());
-        } catch (DateTimeException e) {
-            throw TIME_ZONE_INVALID.because(
-                    "unrecognized time zone identifier: \"%s\"", zone.asString().getValue());
-        }
-    }
-
-    private static ChronoUnit unit(String name, BsonValue unit, ErrorCode code) {
-        if (!unit.isString()) {
-            throw code.because("%s requires 'unit' to be a string, but got %s", name, Values.typeName(unit));
-        }
-        return switch (unit.asString().getValue()) {
-            case "millisecond" -> ChronoUnit.MILLIS;
-            case "second" -> ChronoUnit.SECONDS;
-            case "minute" -> ChronoUnit.MINUTES;
-            case "hour" -> ChronoUnit.HOURS;
-            case "day" -> ChronoUnit.DAYS;
-            case "week" -> ChronoUnit.WEEKS;
-            case "month" -> ChronoUnit.MONTHS;
-            case "quarter" -> ChronoUnit.FOREVER;
-            case "year" -> ChronoUnit.YEARS;
-            default ->
-                throw FAILED_TO_PARSE.because(
-                        "unknown time unit value: %s", unit.asString().getValue());
-        };
-    }
-
-    private static BsonValue at(ZonedDateTime date) {
-        return new BsonDateTime(date.toInstant().toEpochMilli());
-    }
-
     private static BsonValue add(String name, BsonValue[] arguments, int sign) {
-        for (int i = 0; i < 3; i++) {
-            if (Values.isNullish(arguments[i])) {
-                return BsonNull.VALUE;
-            }
+        if (anyNull(arguments, 4)) {
+            return BsonNull.VALUE;
         }
-        if (!Values.isNumber(arguments[2]) || !Values.isWhole(arguments[2])) {
+        DateZone zone = zone(arguments[3]);
+        DateUnit unit = unit(name, arguments[1]);
+        long start = millis(arguments[0], DATE_ADD_NEEDS_DATE);
+        if (!Values.isWhole(arguments[2])) {
             throw DATE_ADD_AMOUNT_NOT_WHOLE.because("%s expects integer amount of time units", name);
         }
-        ChronoUnit unit = unit(name, arguments[1], DATE_ADD_UNIT_NOT_STRING);
-        long amount = sign * Values.toLong(arguments[2]);
-        try {
-            ZonedDateTime start = date(arguments[0], arguments[3], DATE_ADD_NEEDS_DATE);
-            return at(
-                    unit == ChronoUnit.FOREVER
-                            ? start.plusMonths(Math.multiplyExact(3, amount))
-                            : start.plus(amount, unit));
-        } catch (DateTimeException | ArithmeticException e) {
-            throw DATE_UNIT_INVALID.because("%s overflowed", name);
+        long amount = Values.toLong(arguments[2]);
+        if (sign < 0 && amount == Long.MIN_VALUE) {
+            throw location(6045000, "invalid %s 'amount' parameter value: %d", name, amount);
         }
+        return new BsonDateTime(unit.add(start, sign * amount, zone));
     }
 
     private static BsonValue difference(BsonValue[] arguments) {
-        for (int i = 0; i < 3; i++) {
-            if (Values.isNullish(arguments[i])) {
-                return BsonNull.VALUE;
-            }
+        if (anyNull(arguments, 4)) {
+            return BsonNull.VALUE;
         }
-        ChronoUnit unit = unit("$dateDiff", arguments[2], DATE_DIFF_NEEDS_UNIT);
-        DayOfWeek week = weekStart(arguments[4]);
-        ZonedDateTime from = floor(date(arguments[0], arguments[3], DATE_DIFF_NEEDS_DATES), unit, week);
-        ZonedDateTime to = floor(date(arguments[1], arguments[3], DATE_DIFF_NEEDS_DATES), unit, week);
-        if (unit == ChronoUnit.FOREVER) {
-            return new BsonInt64(ChronoUnit.MONTHS.between(from, to) / 3);
+        DateZone zone = zone(arguments[3]);
+        DateUnit unit = unit("$dateDiff", arguments[2]);
+        if (unit == DateUnit.WEEK && arguments[4].isNull()) {
+            return BsonNull.VALUE;
         }
-        return new BsonInt64(unit.between(from, to));
-    }
-
-    private static DayOfWeek weekStart(BsonValue value) {
-        if (Values.isMissing(value)) {
-            return DayOfWeek.SUNDAY;
-        }
-        if (value.isString()) {
-            String text = value.asString().getValue().toUpperCase(Locale.ROOT);
-            for (DayOfWeek day : DayOfWeek.values()) {
-                if (day.name().equals(text) || day.name().substring(0, 3).equals(text)) {
-                    return day;
-                }
-            }
-        }
-        throw DATE_UNIT_INVALID.because("startOfWeek must be a day of the week, found %s", Values.show(value));
-    }
-
-    private static ZonedDateTime floor(ZonedDateTime date, ChronoUnit unit, DayOfWeek week) {
-        ZonedDateTime day = date.truncatedTo(ChronoUnit.DAYS);
-        return switch (unit) {
-            case WEEKS -> day.with(TemporalAdjusters.previousOrSame(week));
-            case MONTHS -> day.withDayOfMonth(1);
-            case FOREVER -> day.withDayOfMonth(1).withMonth((day.getMonthValue() - 1) / 3 * 3 + 1);
-            case YEARS -> day.withDayOfYear(1);
-            default -> date.truncatedTo(unit);
-        };
+        DayOfWeek week = weekStart(unit, arguments[4]);
+        return new BsonInt64(unit.between(
+                millis(arguments[0], DATE_DIFF_NEEDS_DATES), millis(arguments[1], DATE_DIFF_NEEDS_DATES), zone, week));
     }
 
     private static BsonValue truncate(BsonValue[] arguments) {
-        if (Values.isNullish(arguments[0]) || Values.isNullish(arguments[1])) {
+        if (anyNull(arguments, 4)) {
             return BsonNull.VALUE;
         }
-        ChronoUnit unit = unit("$dateTrunc", arguments[1], DATE_TRUNC_UNIT_NOT_STRING);
-        long bin = 1;
-        if (!Values.isMissing(arguments[2])) {
-            if (!Values.isNumber(arguments[2]) || !Values.isWhole(arguments[2])) {
-                throw DATE_TRUNC_BIN_NOT_WHOLE.because("$dateTrunc requires 'binSize' to be a whole number");
-            }
-            if (Values.toLong(arguments[2]) <= 0 || Values.toLong(arguments[2]) > 100_000_000_000L) {
-                throw DATE_TRUNC_BIN_NOT_POSITIVE.because(
-                        "$dateTrunc requires 'binSize' to be greater than 0 and at most 100 000 000 000");
-            }
-            bin = Values.toLong(arguments[2]);
+        DateZone zone = zone(arguments[3]);
+        DateUnit unit = unit("$dateTrunc", arguments[1]);
+        if (unit == DateUnit.WEEK && arguments[4].isNull()) {
+            return BsonNull.VALUE;
         }
-        DayOfWeek week = weekStart(arguments[4]);
-        ZonedDateTime date = floor(date(arguments[0], arguments[3], DATE_TRUNC_NEEDS_A_DATE), unit, week);
-        if (bin == 1) {
-            return at(date);
-        }
-        // Bins are counted from the year 2000, weeks from its first such day.
-        ZonedDateTime origin = LocalDate.of(2000, 1, 1).atStartOfDay(date.getZone());
-        if (unit == ChronoUnit.WEEKS) {
-            origin = origin.with(TemporalAdjusters.nextOrSame(week));
-        }
-        ChronoUnit step = unit == ChronoUnit.FOREVER ? ChronoUnit.MONTHS : unit;
-        long size = unit == ChronoUnit.FOREVER ? bin * 3 : bin;
-        long distance = step.between(origin, date);
-        return at(origin.plus(Math.floorDiv(distance, size) * size, step));
+        long binSize = DateArguments.binSize(arguments[2]);
+        DayOfWeek week = weekStart(unit, arguments[4]);
+        return new BsonDateTime(unit.truncate(millis(arguments[0], DATE_TRUNC_NEEDS_A_DATE), binSize, zone, week));
     }
 
     /** By the calendar's months, or by weeks where {@code isoWeekYear} is given. Parts may be too large or too small. */
@@ -332,23 +225,24 @@ final class DateFunctions {
                             "'%s' must evaluate to an integer in the range 1 to 9999, found %d",
                             weeks ? "isoWeekYear" : "year", parts[0]);
         }
+        if (arguments[7].isNull()) {
+            return BsonNull.VALUE;
+        }
         try {
-            ZoneId zone = zone(arguments[7]);
-            ZonedDateTime day = weeks
-                    ? LocalDate.of((int) parts[0], 1, 4) // in the year's first week, always
-                            .with(TemporalAdjusters.previousOrSame(DayOfWeek.MONDAY))
-                            .plusWeeks(parts[1] - 1)
-                            .plusDays(parts[2] - 1)
-                            .atStartOfDay(zone)
-                    : ZonedDateTime.of((int) parts[0], 1, 1, 0, 0, 0, 0, zone)
+            LocalDate day = weeks
+                    ? DateFields.isoWeekDate((int) parts[0], parts[1], parts[2])
+                    : LocalDate.of((int) parts[0], 1, 1)
                             .plusMonths(parts[1] - 1)
                             .plusDays(parts[2] - 1);
-            return at(day.plusHours(parts[3])
+            LocalDateTime local = day.atStartOfDay()
+                    .plusHours(parts[3])
                     .plusMinutes(parts[4])
                     .plusSeconds(parts[5])
-                    .plus(parts[6], ChronoUnit.MILLIS));
+                    .plus(parts[6], ChronoUnit.MILLIS);
+            return new BsonDateTime(zone(arguments[7]).toMillis(local));
         } catch (DateTimeException | ArithmeticException e) {
-            throw DATE_NEEDS_STRING.because("$dateFromParts gives a date out of range");
+            boolean largePart = IntStream.range(1, 5).anyMatch(i -> parts[i] != (short) parts[i]);
+            throw location(largePart ? 31034 : 159, "$dateFromParts gives a date out of range");
         }
     }
 
@@ -372,32 +266,36 @@ final class DateFunctions {
     }
 
     private static BsonValue fromString(BsonValue[] arguments) {
-        if (Values.isNullish(arguments[0])) {
-            return Values.isMissing(arguments[4]) ? BsonNull.VALUE : arguments[4];
+        BsonValue input = arguments[0];
+        BsonValue format = arguments[1];
+        if (!Values.isNullish(format) && !format.isString()) {
+            throw location(
+                    40684, "$dateFromString requires that 'format' be a string, found: %s", Values.typeName(format));
         }
-        if (arguments[2].isNull()) {
-            return BsonNull.VALUE;
+        DateZone zone = zone(arguments[2]);
+        if (input.isNull()) {
+            return Function.isOmitted(arguments[4]) ? BsonNull.VALUE : arguments[4];
         }
-        OptionalLong millis = OptionalLong.empty();
-        if (arguments[0].isString()) {
-            String text = arguments[0].asString().getValue();
-            ZoneId zone = zone(arguments[2]);
-            boolean zoned = !Values.isMissing(arguments[2]);
-            millis = arguments[1].isString()
-                    ? DateReading.read(arguments[1].asString().getValue(), text, zone, zoned)
-                    : DateWords.read(text, zone, zoned);
+        if (input.isString()) {
+            if (anyNull(arguments, 3)) {
+                return BsonNull.VALUE;
+            }
+            String text = input.asString().getValue();
+            OptionalLong millis = format.isString()
+                    ? DateFormatParser.parse(format.asString().getValue(), text, zone)
+                    : DateParser.parse(text, zone);
+            if (millis.isPresent()) {
+                return new BsonDateTime(millis.getAsLong());
+            }
         }
-        if (millis.isPresent()) {
-            return new BsonDateTime(millis.getAsLong());
+        if (Function.isOmitted(arguments[3])) {
+            throw CONVERSION_FAILURE.because("Error parsing date string %s", Values.show(input));
         }
-        if (!Values.isMissing(arguments[3])) {
-            return arguments[3];
-        }
-        throw CONVERSION_FAILURE.because("Error parsing date string %s", Values.show(arguments[0]));
+        return arguments[3];
     }
 
     private static BsonValue toParts(BsonValue[] arguments) {
-        if (Values.isNullish(arguments[0])) {
+        if (anyNull(arguments, 2)) {
             return BsonNull.VALUE;
         }
         if (!Values.isMissing(arguments[2]) && !arguments[2].isBoolean()) {
@@ -406,7 +304,7 @@ final class DateFunctions {
             }
             throw ISO_NOT_BOOLEAN.because("iso8601 must evaluate to a bool, found %s", Values.typeName(arguments[2]));
         }
-        ZonedDateTime date = date(arguments[0], arguments[1]);
+        LocalDateTime date = zone(arguments[1]).toLocal(millis(arguments[0]));
         BsonDocument parts = Values.isTrue(arguments[2])
                 ? new BsonDocument("isoWeekYear", new BsonInt32(date.get(IsoFields.WEEK_BASED_YEAR)))
                         .append("isoWeek", new BsonInt32(date.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR)))
@@ -423,21 +321,18 @@ final class DateFunctions {
     }
 
     private static BsonValue toText(BsonValue[] arguments) {
-        if (Values.isNullish(arguments[0])) {
-            return Values.isMissing(arguments[3]) ? BsonNull.VALUE : arguments[3];
+        BsonValue pattern = arguments[1];
+        if (!Values.isNullish(pattern) && !pattern.isString()) {
+            throw DATE_NEEDS_STRING.because(
+                    "$dateToString requires that 'format' be a string, found: %s", Values.typeName(pattern));
         }
-        ZoneId zone = zone(arguments[2]);
-        DateFormat format = zone.getRules().equals(ZoneOffset.UTC.getRules()) ? DateFormat.ISO : DateFormat.LOCAL;
-        if (!Values.isMissing(arguments[1])) {
-            if (arguments[1].isNull()) {
-                return BsonNull.VALUE;
-            }
-            if (!arguments[1].isString()) {
-                throw DATE_NEEDS_STRING.because(
-                        "$dateToString requires that 'format' be a string, found: %s", Values.typeName(arguments[1]));
-            }
-            format = DateFormat.of(arguments[1].asString().getValue());
+        DateZone zone = zone(arguments[2]);
+        DateFormat standard = zone.isUtc() ? DateFormat.ISO : DateFormat.LOCAL;
+        DateFormat format =
+                pattern.isString() ? DateFormat.of(pattern.asString().getValue()) : standard;
+        if (arguments[0].isNull() && !Function.isOmitted(arguments[3])) {
+            return arguments[3];
         }
-        return new BsonString(format.format(millis(arguments[0]), zone));
+        return anyNull(arguments, 3) ? BsonNull.VALUE : new BsonString(format.format(millis(arguments[0]), zone));
     }
 }

@@ -2,12 +2,15 @@ package io.ostraka.query.expression;
 
 import ch.obermuhlner.math.big.BigDecimalMath;
 import io.ostraka.query.value.Arithmetic;
+import io.ostraka.query.value.Decimals;
+import io.ostraka.query.value.Values;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.bson.BsonDecimal128;
+import org.bson.BsonValue;
 import org.bson.types.Decimal128;
 
 /**
@@ -19,7 +22,7 @@ final class DecimalFunctions {
     private static final MathContext WORKING = new MathContext(80, RoundingMode.HALF_EVEN);
 
     private static final BigDecimal TWO = BigDecimal.valueOf(2);
-    private static final BigDecimal HALF_TURN = BigDecimal.valueOf(180);
+
     /** Below it x³ is less than the last digit of x. */
     private static final BigDecimal TINY = new BigDecimal("1E-20");
     /** Above it x² and x² + 1 are the same in all digits. */
@@ -42,14 +45,12 @@ final class DecimalFunctions {
             Map.entry("$atanh", odd(DecimalFunctions::atanh)),
             Map.entry("$cos", x -> BigDecimalMath.cos(even(turned(x)), WORKING)),
             Map.entry("$cosh", x -> half(exp(x).add(exp(x.negate()), WORKING))),
-            Map.entry("$degreesToRadians", x -> x.multiply(pi(), WORKING).divide(HALF_TURN, WORKING)),
             Map.entry("$exp", DecimalFunctions::exp),
             Map.entry("$ln", DecimalFunctions::ln),
             Map.entry("$log10", DecimalFunctions::log10),
-            Map.entry("$radiansToDegrees", x -> x.multiply(HALF_TURN, WORKING).divide(pi(), WORKING)),
             Map.entry("$sin", odd(x -> BigDecimalMath.sin(turned(x), WORKING))),
             Map.entry("$sinh", odd(x -> half(exp(x).subtract(exp(x.negate()), WORKING)))),
-            Map.entry("$sqrt", x -> x.sqrt(Arithmetic.DECIMAL)),
+            Map.entry("$sqrt", DecimalFunctions::sqrt),
             Map.entry("$tan", odd(x -> BigDecimalMath.tan(turned(x), WORKING))),
             Map.entry("$tanh", odd(DecimalFunctions::tanh)));
 
@@ -62,7 +63,47 @@ final class DecimalFunctions {
 
     /** The logarithm of a positive number to a positive base other than one. */
     static BsonDecimal128 log(BigDecimal number, BigDecimal base) {
-        return Arithmetic.toDecimal(ln(number).divide(ln(base), WORKING));
+        BigDecimal result = ln(number).divide(ln(base), Arithmetic.DECIMAL);
+        return Arithmetic.toDecimal(
+                result.stripTrailingZeros().scale() <= 0 ? result.setScale(0, RoundingMode.UNNECESSARY) : result);
+    }
+
+    /** Applies a function to any decimal in its domain. {@code approximation} is the result in double precision. */
+    static BsonDecimal128 apply(String name, BsonDecimal128 number, double approximation) {
+        if (Arithmetic.isFinite(number)) {
+            BsonDecimal128 result = apply(name, Arithmetic.toBigDecimal(number));
+            return Values.isTrue(number) || Values.isTrue(result)
+                    ? result
+                    : Decimals.withSign(result, Decimals.isNegative(number));
+        }
+        return name.equals("$atan") && !Values.isNaN(number)
+                ? Decimals.signed(half(pi()), approximation < 0)
+                : Decimals.precise(approximation);
+    }
+
+    private static BigDecimal sqrt(BigDecimal x) {
+        BigDecimal root = x.sqrt(Arithmetic.DECIMAL).stripTrailingZeros();
+        boolean exact = root.multiply(root).compareTo(x) == 0;
+        return root.setScale(
+                exact
+                        ? Math.max(root.scale(), Math.ceilDiv(x.scale(), 2))
+                        : root.scale() + Arithmetic.DECIMAL.getPrecision() - root.precision());
+    }
+
+    /** The angle of a point whose coordinates may be infinite or signed zeros, but not NaN. */
+    static BsonDecimal128 atan2(BsonValue y, BsonValue x) {
+        boolean finite = Arithmetic.isFinite(y) && Arithmetic.isFinite(x);
+        BigDecimal height = finite ? Arithmetic.toBigDecimal(y) : direction(y);
+        if (height.signum() == 0) {
+            return Decimals.signed(Decimals.isNegative(x) ? pi() : BigDecimal.ZERO, Decimals.isNegative(y));
+        }
+        return atan2(height, finite ? Arithmetic.toBigDecimal(x) : direction(x));
+    }
+
+    private static BigDecimal direction(BsonValue coordinate) {
+        return Arithmetic.isFinite(coordinate)
+                ? BigDecimal.ZERO
+                : BigDecimal.valueOf(Decimals.isNegative(coordinate) ? -1 : 1);
     }
 
     /** The angle of a point that is not the origin. */

@@ -80,8 +80,6 @@ public final class Evaluator {
             BsonValue value = Values.MISSING;
             if (element.isDocument()) {
                 value = field(element.document(), path, part);
-            } else if (element.isArray()) {
-                value = fieldOfAll(element.document(), path, part);
             }
             if (!Values.isMissing(value)) {
                 all.add(value);
@@ -104,7 +102,7 @@ public final class Evaluator {
         }
         BsonArray all = new BsonArray();
         for (BsonValue element : value.asArray()) {
-            BsonValue found = element.isDocument() || element.isArray() ? field(element, path, part) : Values.MISSING;
+            BsonValue found = element.isDocument() ? field(element, path, part) : Values.MISSING;
             if (!Values.isMissing(found)) {
                 all.add(found);
             }
@@ -118,7 +116,6 @@ public final class Evaluator {
         }
         FieldPath path = variable.path().get();
         return switch (variable.name()) {
-            case "CURRENT" -> field(scope.root(), path, 0);
             case "ROOT" -> field(scope.top(), path, 0);
             default -> field(scope.variable(variable.name()), path, 0);
         };
@@ -202,7 +199,7 @@ public final class Evaluator {
             throw NEEDS_ARRAY_FILTER.because("input to $filter must be an array not %s", Values.typeName(input));
         }
         long limit = Long.MAX_VALUE;
-        if (each.limit().isPresent()) {
+        if (each.limit().isPresent() && !input.asArray().isEmpty()) {
             BsonValue value = evaluate(each.limit().get(), scope);
             if (!Values.isNullish(value)) {
                 if (!Values.isNumber(value) || !Values.isWhole(value)) {

@@ -9,7 +9,7 @@ import static io.ostraka.core.error.ErrorCode.FIELD_PATH_EMPTY_COMPONENT;
 import static io.ostraka.core.error.ErrorCode.FIELD_PATH_ENDS_WITH_DOT;
 import static io.ostraka.core.error.ErrorCode.INVALID_PIPELINE_OPERATOR;
 import static io.ostraka.core.error.ErrorCode.UNDEFINED_VARIABLE;
-import static io.ostraka.core.error.ErrorCode.WRONG_NUMBER_OF_ARGUMENTS;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.value.Values;
@@ -45,7 +45,7 @@ public final class ExpressionParser {
 
     /** Reads an expression that may use these variables, beside those every expression has. */
     public static Expression parse(BsonValue value, Variables variables) {
-        return new ExpressionParser(SYSTEM_VARIABLES, variables.values()).read(value);
+        return new ExpressionParser(Set.of(), variables.values()).read(value);
     }
 
     /** Every operator there is, sorted. */
@@ -84,7 +84,17 @@ public final class ExpressionParser {
         if (text.startsWith("$$")) {
             return variable(text.substring(2));
         }
-        return text.startsWith("$") ? new Expression.Field(path(text.substring(1))) : new Expression.Literal(value);
+        if (text.equals("$")) {
+            throw location(16872, "'$' by itself is not a valid FieldPath");
+        }
+        return text.startsWith("$") ? current(path(text.substring(1))) : new Expression.Literal(value);
+    }
+
+    /** A path below {@code $$CURRENT}, which is the document unless an enclosing operator binds it. */
+    private Expression current(FieldPath path) {
+        return variables.contains("CURRENT")
+                ? new Expression.Variable("CURRENT", Optional.of(path))
+                : new Expression.Field(path);
     }
 
     private Expression variable(String text) {
@@ -96,20 +106,20 @@ public final class ExpressionParser {
             return new Expression.Literal(
                     dot < 0 ? constant : Evaluator.field(constant, path(text.substring(dot + 1), true), 0));
         }
-        if (!variables.contains(name)) {
+        if (!variables.contains(name) && !SYSTEM_VARIABLES.contains(name)) {
             throw UNDEFINED_VARIABLE.because("Use of undefined variable: %s", name);
         }
         if (dot < 0) {
             return new Expression.Variable(name, Optional.empty());
         }
         FieldPath path = path(text.substring(dot + 1), true);
-        return name.equals("CURRENT") ? new Expression.Field(path) : new Expression.Variable(name, Optional.of(path));
+        return name.equals("CURRENT") ? current(path) : new Expression.Variable(name, Optional.of(path));
     }
 
     /** Checks a variable's name; a user may only define those that begin with a small letter. */
     static void checkName(String name, boolean use) {
         if (name.isEmpty()) {
-            throw io.ostraka.core.error.ErrorCode.EMPTY_VARIABLE_NAME.because("empty variable names are not allowed");
+            throw FAILED_TO_PARSE.because("empty variable names are not allowed");
         }
         char first = name.charAt(0);
         boolean small = first >= 'a' && first <= 'z' || first >= 0x80;
@@ -163,7 +173,7 @@ public final class ExpressionParser {
         List<Expression.Entry> fields = new ArrayList<>();
         for (Map.Entry<String, BsonValue> field : document.entrySet()) {
             if (field.getKey().startsWith("$")) {
-                throw INVALID_PIPELINE_OPERATOR.because("Unrecognized expression '%s'", field.getKey());
+                throw FIELD_PATH_DOLLAR.because("FieldPath field names may not start with '$': %s", field.getKey());
             }
             if (field.getKey().contains(".")) {
                 throw io.ostraka.core.error.ErrorCode.FIELD_PATH_DOT.because(
@@ -196,20 +206,28 @@ public final class ExpressionParser {
     }
 
     private List<Expression> inOrder(Function function, BsonValue argument) {
-        List<Expression> arguments =
-                argument.isArray() ? argument.asArray().stream().map(this::read).toList() : List.of(read(argument));
+        List<Expression> arguments = argument.isArray() && !function.name().equals("$toHashedIndexKey")
+                ? argument.asArray().stream().map(this::read).toList()
+                : List.of(read(argument));
         int given = arguments.size();
         if (given >= function.arityMin() && given <= function.arityMax()) {
             return arguments;
         }
         if (function.arityMin() == function.arityMax()) {
-            throw WRONG_NUMBER_OF_ARGUMENTS.because(
+            throw location(
+                    function.name().startsWith("$to") && Conversions.ALL.contains(function) ? 50723 : 16020,
                     "Expression %s takes exactly %d arguments. %d were passed in.",
-                    function.name(), function.arityMin(), given);
+                    function.name(),
+                    function.arityMin(),
+                    given);
         }
-        throw WRONG_NUMBER_OF_ARGUMENTS.because(
+        throw location(
+                28667,
                 "Expression %s takes at least %d arguments, and at most %d, but %d were passed in.",
-                function.name(), function.arityMin(), function.arityMax(), given);
+                function.name(),
+                function.arityMin(),
+                function.arityMax(),
+                given);
     }
 
     private List<Expression> byName(Function function, BsonValue argument) {
@@ -234,14 +252,24 @@ public final class ExpressionParser {
             if (value == null && i < function.required()) {
                 throw ArgumentErrors.missing(function, function.names().get(i));
             }
-            arguments.add(value == null ? new Expression.Literal(Values.MISSING) : orNull(read(value)));
+            arguments.add(
+                    value == null
+                            ? new Expression.Literal(Function.OMITTED)
+                            : namedArgument(function.names().get(i), value));
         }
         return arguments;
     }
 
-    /** Functions see a missing argument where none was given: one without a value is null to them. */
-    private static Expression orNull(Expression argument) {
-        return argument instanceof Expression.Literal
+    /** A given argument without a value is null to the function, unless it is a fallback that is returned as it is. */
+    private Expression namedArgument(String name, BsonValue value) {
+        if (name.equals("sortBy")
+                && value.isDocument()
+                && value.asDocument().keySet().stream().anyMatch(key -> key.contains("."))) {
+            return new Expression.Literal(value);
+        }
+        Expression argument = read(value);
+        boolean present = argument instanceof Expression.Literal(var constant) && !Values.isMissing(constant);
+        return present || name.equals("onError") || name.equals("onNull")
                 ? argument
                 : new Expression.FirstPresent(List.of(argument, new Expression.Literal(BsonNull.VALUE)));
     }

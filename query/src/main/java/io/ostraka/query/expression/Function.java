@@ -2,6 +2,7 @@ package io.ostraka.query.expression;
 
 import io.ostraka.query.run.RunContext;
 import java.util.List;
+import org.bson.BsonUndefined;
 import org.bson.BsonValue;
 
 /**
@@ -15,6 +16,15 @@ import org.bson.BsonValue;
  * @param body what it computes
  */
 record Function(String name, int arityMin, int arityMax, List<String> names, int required, Body body) {
+    /** The value of a named argument that was left out. It counts as missing. */
+    static final BsonValue OMITTED = new BsonUndefined();
+
+    /** Distinguishes an argument that was left out from one that evaluates to missing. */
+    @SuppressWarnings("ReferenceEquality")
+    static boolean isOmitted(BsonValue argument) {
+        return argument == OMITTED;
+    }
+
     /** What a function computes. Arguments that were left out or have no value are missing, never null. */
     @FunctionalInterface
     interface Body {

@@ -22,16 +22,23 @@ final class HyperbolicFunctions {
             everywhere("$sinh", Math::sinh),
             everywhere("$tanh", Math::tanh));
 
+    /** Above this, x² ± 1 equals x² in double precision. */
+    private static final double LARGE = 1e9;
+
     private HyperbolicFunctions() {}
 
     private static double acosh(double number) {
-        return Double.isInfinite(number) ? number : Math.log(number + Math.sqrt(number * number - 1));
+        if (number > LARGE) {
+            return Math.log(number) + Math.log(2);
+        }
+        double excess = number - 1;
+        return Math.log1p(excess + Math.sqrt(excess * (excess + 2)));
     }
 
     private static double asinh(double number) {
         double positive = Math.abs(number);
-        if (Double.isInfinite(positive) || positive == 0) {
-            return number;
+        if (positive > LARGE) {
+            return Math.copySign(acosh(positive), number);
         }
         double square = positive * positive;
         return Math.copySign(Math.log1p(positive + square / (1 + Math.sqrt(square + 1))), number);
@@ -52,15 +59,17 @@ final class HyperbolicFunctions {
                         "%s only supports numeric types, not %s", name, Values.typeName(value));
             }
             double number = Values.toDouble(value);
-            if (number < least || number > most || isOutside(value, least, most)) {
+            if (most == Double.MAX_VALUE
+                    ? !Arithmetic.isFinite(value) && !Double.isNaN(number)
+                    : number < least || number > most || isOutside(value, least, most)) {
                 throw OUT_OF_DOMAIN.because(
                         "cannot apply %s to %s, value must be in [%s,%s]", name, Values.show(value), least, most);
             }
-            if (value.isDecimal128() && Arithmetic.isFinite(value)) {
-                return DecimalFunctions.apply(name, Arithmetic.toBigDecimal(value));
-            }
+
             double result = body.applyAsDouble(number);
-            return value.isDecimal128() ? Arithmetic.toDecimal(result) : new BsonDouble(result);
+            return value.isDecimal128()
+                    ? DecimalFunctions.apply(name, value.asDecimal128(), result)
+                    : new BsonDouble(result);
         });
     }
 

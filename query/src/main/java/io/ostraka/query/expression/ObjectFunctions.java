@@ -15,6 +15,7 @@ import static io.ostraka.core.error.ErrorCode.PAIR_OBJECT_KEY_NOT_STRING;
 import static io.ostraka.core.error.ErrorCode.PAIR_OBJECT_LENGTH;
 import static io.ostraka.core.error.ErrorCode.PAIR_OF_ANOTHER_TYPE;
 import static io.ostraka.core.error.ErrorCode.SET_FIELD_INPUT_NOT_OBJECT;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.HashedValue;
@@ -58,6 +59,9 @@ final class ObjectFunctions {
 
     /** The input with another value of a field, or without the field where there is no value. */
     static BsonValue setField(String operator, BsonValue[] arguments) {
+        if (arguments[0].asString().getValue().indexOf('\0') >= 0) {
+            throw location(9534700, "%s: 'field' cannot contain an embedded null byte", operator);
+        }
         if (Values.isNullish(arguments[1])) {
             return BsonNull.VALUE;
         }
@@ -102,10 +106,10 @@ final class ObjectFunctions {
         BsonArray pairs = value.asArray();
         boolean inArrays = !pairs.isEmpty() && pairs.getFirst().isArray();
         for (BsonValue pair : pairs) {
-            BsonArray parts = inArrays ? pairOfArray(pair) : pairOfObject(pair);
+            BsonArray parts = inArrays ? pairOfArray(pair) : pairOfObject(pair, object.isEmpty());
             String name = parts.getFirst().asString().getValue();
             if (name.indexOf('\0') >= 0) {
-                throw ARRAY_TO_OBJECT_INVALID.because("$arrayToObject: a field's name cannot hold a null byte");
+                throw location(inArrays ? 4940400 : 4940401, "$arrayToObject: a field's name cannot hold a null byte");
             }
             object.put(name, parts.getLast());
         }
@@ -130,9 +134,9 @@ final class ObjectFunctions {
         return parts;
     }
 
-    private static BsonArray pairOfObject(BsonValue pair) {
+    private static BsonArray pairOfObject(BsonValue pair, boolean first) {
         if (!pair.isDocument()) {
-            throw (pair.isArray() ? PAIRS_BEGAN_AS_OBJECTS : PAIR_OF_ANOTHER_TYPE)
+            throw (!first ? PAIRS_BEGAN_AS_OBJECTS : PAIR_OF_ANOTHER_TYPE)
                     .because(
                             "$arrayToObject requires pairs all like [name, value] or all like {k: name, v: value}, found: %s",
                             Values.show(pair));

@@ -1,9 +1,11 @@
 package io.ostraka.query.expression;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
+import static io.ostraka.core.error.ErrorCode.IDL_FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.PERCENTILES_EMPTY;
 import static io.ostraka.core.error.ErrorCode.PERCENTILE_NOT_NUMBER;
 import static io.ostraka.core.error.ErrorCode.PERCENTILE_OUT_OF_RANGE;
+import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.query.value.SortedNumbers;
 import io.ostraka.query.value.Values;
@@ -32,8 +34,10 @@ public final class Percentiles {
     /** Refuses every method but the one there is. */
     public static void checkMethod(String name, BsonValue method) {
         if (!method.isString() || !method.asString().getValue().equals("approximate")) {
-            throw BAD_VALUE.because(
-                    "Currently only 'approximate' can be used as 'method' of %s, not %s", name, Values.show(method));
+            throw (method.isString() ? BAD_VALUE : method.isNull() ? IDL_FAILED_TO_PARSE : TYPE_MISMATCH)
+                    .because(
+                            "Currently only 'approximate' can be used as 'method' of %s, not %s",
+                            name, Values.show(method));
         }
     }
 

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.bson.BsonArray;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
@@ -104,7 +105,7 @@ final class SetFunctions {
             }
             Map<KeyString, BsonValue> next = set("$setIntersection", INTERSECTION_NEEDS_ARRAYS, argument, context);
             if (common == null) {
-                common = next;
+                common = new TreeMap<>(next);
             } else {
                 common.keySet().retainAll(next.keySet());
             }
@@ -113,7 +114,7 @@ final class SetFunctions {
     }
 
     private static BsonValue union(BsonValue[] arguments, RunContext context) {
-        Map<KeyString, BsonValue> all = new LinkedHashMap<>();
+        Map<KeyString, BsonValue> all = new TreeMap<>();
         for (BsonValue argument : arguments) {
             if (Values.isNullish(argument)) {
                 return BsonNull.VALUE;

@@ -1,12 +1,11 @@
 package io.ostraka.query.expression;
 
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
-import static io.ostraka.core.error.ErrorCode.META_UNKNOWN;
 import static io.ostraka.core.error.ErrorCode.SET_FIELD_NAME_IS_PATH;
-import static io.ostraka.core.error.ErrorCode.SET_FIELD_NAME_NOT_STRING;
 import static io.ostraka.core.error.ErrorCode.SWITCH_BRANCHES_NOT_ARRAY;
 import static io.ostraka.core.error.ErrorCode.SWITCH_NEEDS_BRANCH;
 import static io.ostraka.core.error.ErrorCode.WRONG_NUMBER_OF_ARGUMENTS;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.value.Values;
@@ -56,7 +55,8 @@ final class SpecialForms {
 
     private static Expression meta(BsonValue argument) {
         return new Expression.Meta(Metadata.of(argument)
-                .orElseThrow(() -> META_UNKNOWN.because(
+                .orElseThrow(() -> location(
+                        argument.isString() ? 17308 : 17307,
                         "Unsupported argument to $meta: %s; 'textScore', 'geoNearDistance', 'indexKey', 'recordId', 'sortKey' and 'randVal' are known here",
                         Values.show(argument))));
     }
@@ -102,7 +102,10 @@ final class SpecialForms {
                     name, field.asString().getValue());
         }
         if (!(parser.read(field) instanceof Expression.Literal(var constant) && constant.isString())) {
-            throw SET_FIELD_NAME_NOT_STRING.because("%s requires 'field' to be a constant string", name);
+            throw location(
+                    field.isArray() || field.isDocument() ? 4161106 : 4161107,
+                    "%s requires 'field' to be a constant string",
+                    name);
         }
         Expression value = sets ? parser.read(fields.get("value")) : new Expression.Literal(Values.MISSING);
         return new Expression.Call(
@@ -140,7 +143,7 @@ final class SpecialForms {
     private static Expression let(ExpressionParser parser, BsonValue argument) {
         BsonDocument fields = parser.fields("$let", argument, Set.of("vars", "in"), List.of("vars", "in"));
         if (!fields.get("vars").isDocument()) {
-            throw FAILED_TO_PARSE.because("$let expects 'vars' to be an object");
+            throw location(10065, "$let expects 'vars' to be an object");
         }
         List<Expression.Entry> variables = new ArrayList<>();
         Set<String> names = new HashSet<>();

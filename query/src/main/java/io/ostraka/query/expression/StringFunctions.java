@@ -27,12 +27,14 @@ import static io.ostraka.core.error.ErrorCode.SUBSTRING_START_NEGATIVE;
 import static io.ostraka.core.error.ErrorCode.SUBSTRING_START_NOT_NUMBER;
 import static io.ostraka.core.error.ErrorCode.TRIM_CHARS_NOT_STRING;
 import static io.ostraka.core.error.ErrorCode.TRIM_NEEDS_STRINGS;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.query.date.DateFormat;
+import io.ostraka.query.date.DateZone;
 import io.ostraka.query.value.Values;
 import java.nio.charset.StandardCharsets;
-import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -90,8 +92,9 @@ final class StringFunctions {
             case NULL, UNDEFINED -> "";
             case STRING -> value.asString().getValue();
             case SYMBOL -> value.asSymbol().getSymbol();
-            case INT32, INT64, DOUBLE, DECIMAL128 -> Conversions.numberText(value);
-            case DATE_TIME -> DateFormat.ISO.format(value.asDateTime().getValue(), ZoneOffset.UTC);
+            case INT32, INT64, DOUBLE, DECIMAL128 -> NumberText.coerced(value);
+            case DATE_TIME -> DateFormat.ISO.format(value.asDateTime().getValue(), DateZone.UTC);
+            case JAVASCRIPT -> value.asJavaScript().getCode();
             default -> throw NEEDS_STRING.because("can't convert from BSON type %s to String", Values.typeName(value));
         };
     }
@@ -150,7 +153,7 @@ final class StringFunctions {
 
     /** A bound of a search, from 0. */
     static long position(String name, BsonValue value) {
-        if (!Values.isNumber(value) || !Values.isWhole(value)) {
+        if (!Values.isWholeInt(value)) {
             throw INDEX_POSITION_NOT_WHOLE.because("%s requires a whole position, found: %s", name, Values.show(value));
         }
         if (Values.toLong(value) < 0) {
@@ -262,7 +265,7 @@ final class StringFunctions {
         if (from >= utf8.length) {
             return new BsonString("");
         }
-        int to = (int) (count < 0 ? utf8.length : Math.min(utf8.length, from + count));
+        int to = (int) (count < 0 ? utf8.length : from + Math.min(utf8.length - from, count));
         if (isContinuation(utf8, (int) from)) {
             throw SUBSTRING_STARTS_IN_CHARACTER.because("$substrBytes: the start is inside a UTF-8 character");
         }
@@ -278,8 +281,8 @@ final class StringFunctions {
 
     private static BsonValue substring(BsonValue[] arguments) {
         int[] points = text(arguments[0]).codePoints().toArray();
-        long from = bound("$substrCP", SUBSTRING_INVALID, arguments[1]);
-        long count = bound("$substrCP", SUBSTRING_COUNT_NOT_NUMBER, arguments[2]);
+        long from = codePointBound(SUBSTRING_INVALID, 34451, arguments[1]);
+        long count = codePointBound(SUBSTRING_COUNT_NOT_NUMBER, 34453, arguments[2]);
         if (count < 0) {
             throw SUBSTRING_COUNT_NEGATIVE.because("$substrCP: the length must be nonnegative (got: %d)", count);
         }
@@ -295,6 +298,14 @@ final class StringFunctions {
         if (!Values.isNumber(value)) {
             throw code.because("%s: start and length must be numbers (got BSON type %s)", name, Values.typeName(value));
         }
-        return Values.toLong(value);
+        return Conversions.coerceToLong(value);
+    }
+
+    private static long codePointBound(ErrorCode notNumber, int notInteger, BsonValue value) {
+        if (Values.isNumber(value) && !Values.isWholeInt(value)) {
+            throw location(
+                    notInteger, "$substrCP: %s cannot be represented as a 32-bit integral value", Values.show(value));
+        }
+        return bound("$substrCP", notNumber, value);
     }
 }

@@ -3,7 +3,6 @@ package io.ostraka.query.pipeline;
 import static io.ostraka.core.error.ErrorCode.ACCUMULATOR_NOT_SINGLE;
 import static io.ostraka.core.error.ErrorCode.ACCUMULATOR_N_NEEDS_INPUT;
 import static io.ostraka.core.error.ErrorCode.ACCUMULATOR_N_NEEDS_N;
-import static io.ostraka.core.error.ErrorCode.ACCUMULATOR_N_NOT_OBJECT;
 import static io.ostraka.core.error.ErrorCode.ACCUMULATOR_N_UNKNOWN;
 import static io.ostraka.core.error.ErrorCode.GROUP_FIELD_HAS_SEVERAL_ACCUMULATORS;
 import static io.ostraka.core.error.ErrorCode.GROUP_FIELD_IS_OPERATOR;
@@ -19,11 +18,13 @@ import static io.ostraka.core.error.ErrorCode.TOP_SORT_NOT_OBJECT;
 import static io.ostraka.core.error.ErrorCode.TOP_UNKNOWN;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 import static io.ostraka.core.error.ErrorCode.UNKNOWN_GROUP_OPERATOR;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Expression;
+import io.ostraka.query.expression.ExpressionParser;
 import io.ostraka.query.expression.Percentiles;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.sort.SortPattern;
@@ -63,7 +64,7 @@ final class AccumulatedParser {
         if (name.startsWith("$")) {
             throw GROUP_FIELD_IS_OPERATOR.because("The field name '%s' cannot be an operator name", name);
         }
-        if (!value.isDocument() || value.asDocument().isEmpty()) {
+        if (!value.isDocument() || !ExpressionParser.isOperator(value.asDocument())) {
             throw GROUP_FIELD_NOT_ACCUMULATOR.because("The field '%s' must be an accumulator object", name);
         }
         BsonDocument document = value.asDocument();
@@ -78,14 +79,13 @@ final class AccumulatedParser {
                         operator.equals("$accumulator")
                                 ? ": server-side JavaScript is not run here; use other accumulators"
                                 : ""));
-        return accumulated(name, kind, document.get(operator));
+        return accumulated(name, kind, single(kind, document.get(operator)));
     }
 
     Stage.Accumulated accumulated(String name, AccumulatorKind kind, BsonValue argument) {
         return switch (kind.form()) {
             case VALUE ->
-                new Stage.Accumulated(
-                        name, kind, variables.expression(single(kind, argument)), NOTHING, SortPattern.NATURAL);
+                new Stage.Accumulated(name, kind, variables.expression(argument), NOTHING, SortPattern.NATURAL);
             case NOTHING -> {
                 if (!argument.isDocument() || !argument.asDocument().isEmpty()) {
                     throw TYPE_MISMATCH.because("$count takes no arguments, i.e. $count:{}");
@@ -103,7 +103,7 @@ final class AccumulatedParser {
         if (!argument.isArray()) {
             return argument;
         }
-        if (argument.asArray().size() != 1) {
+        if (argument.asArray().size() != 1 || kind.form() != AccumulatorKind.Form.VALUE) {
             throw ACCUMULATOR_NOT_SINGLE.because("The %s accumulator is a unary operator", kind.name());
         }
         return argument.asArray().get(0);
@@ -113,7 +113,7 @@ final class AccumulatedParser {
         BsonDocument parts = parts(
                 kind,
                 argument,
-                ACCUMULATOR_N_NOT_OBJECT,
+                kind.isOrderSensitive() ? 5787801 : 5787900,
                 ACCUMULATOR_N_UNKNOWN,
                 Map.of("n", ACCUMULATOR_N_NEEDS_N, "input", ACCUMULATOR_N_NEEDS_INPUT));
         return new Stage.Accumulated(
@@ -129,9 +129,9 @@ final class AccumulatedParser {
         Map<String, ErrorCode> needed = few
                 ? Map.of("sortBy", TOP_NEEDS_SORT, "output", TOP_NEEDS_OUTPUT, "n", TOP_NEEDS_N)
                 : Map.of("sortBy", TOP_NEEDS_SORT, "output", TOP_NEEDS_OUTPUT);
-        BsonDocument parts = parts(kind, argument, TOP_NOT_OBJECT, TOP_UNKNOWN, needed);
+        BsonDocument parts = parts(kind, argument, TOP_NOT_OBJECT.number(), TOP_UNKNOWN, needed);
         if (!parts.get("sortBy").isDocument()) {
-            throw TOP_SORT_NOT_OBJECT.because("'sortBy' of %s must be an object", kind.name());
+            throw location(10065, "'sortBy' of %s must be an object", kind.name());
         }
         SortPattern order = SortPattern.parse(RawDocument.of(parts.getDocument("sortBy")));
         if (order.isEmpty()) {
@@ -146,7 +146,7 @@ final class AccumulatedParser {
         Map<String, ErrorCode> needed = many
                 ? Map.of("input", IDL_FAILED_TO_PARSE, "p", IDL_FAILED_TO_PARSE, "method", IDL_FAILED_TO_PARSE)
                 : Map.of("input", IDL_FAILED_TO_PARSE, "method", IDL_FAILED_TO_PARSE);
-        BsonDocument parts = parts(kind, argument, TYPE_MISMATCH, IDL_UNKNOWN_FIELD, needed);
+        BsonDocument parts = parts(kind, argument, many ? 7429703 : 7436100, IDL_UNKNOWN_FIELD, needed);
         Percentiles.checkMethod(kind.name(), parts.get("method"));
         Expression parameter = many ? parameter(kind, parts.get("p")) : NOTHING;
         return new Stage.Accumulated(
@@ -163,13 +163,9 @@ final class AccumulatedParser {
     }
 
     private static BsonDocument parts(
-            AccumulatorKind kind,
-            BsonValue argument,
-            ErrorCode notObject,
-            ErrorCode unknown,
-            Map<String, ErrorCode> needed) {
+            AccumulatorKind kind, BsonValue argument, int notObject, ErrorCode unknown, Map<String, ErrorCode> needed) {
         if (!argument.isDocument()) {
-            throw notObject.because("specification must be an object; found %s", Values.show(argument));
+            throw location(notObject, "specification must be an object; found %s", Values.show(argument));
         }
         BsonDocument document = argument.asDocument();
         for (String name : document.keySet()) {

@@ -3,6 +3,7 @@ package io.ostraka.query.pipeline;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.expression.Evaluator;
+import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.RunContext;
 import org.bson.BsonValue;
@@ -13,7 +14,13 @@ final class Accumulating {
 
     /** @param id the group's, which the number of values wanted may depend on */
     static Accumulator make(Stage.Accumulated field, BsonValue id, RunContext context) {
-        RawDocument group = new RawBuilder().put("_id", id).build();
+        if (field.parameter() instanceof Expression.Literal(var constant)) {
+            return field.kind().make(constant, context.collation());
+        }
+        RawDocument group = new RawBuilder()
+                .elements(id.isDocument() ? RawDocument.of(id.asDocument()) : RawDocument.EMPTY)
+                .put("_id", id)
+                .build();
         return field.kind().make(Evaluator.evaluate(field.parameter(), new Scope(group, context)), context.collation());
     }
 

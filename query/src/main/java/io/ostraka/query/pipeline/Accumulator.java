@@ -11,6 +11,11 @@ interface Accumulator {
     /** What the group shows; missing for nothing. */
     BsonValue result();
 
+    /** The result over a sliding window, for which MongoDB uses other numeric types. */
+    default BsonValue slidingResult() {
+        return result();
+    }
+
     /** What it has gathered, so that another one can go on from it. */
     BsonDocument partial();
 

@@ -1,7 +1,6 @@
 package io.ostraka.query.pipeline;
 
-import static io.ostraka.core.error.ErrorCode.FIRST_N_INVALID;
-import static io.ostraka.core.error.ErrorCode.FIRST_N_NOT_POSITIVE;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Percentiles;
@@ -94,11 +93,9 @@ public final class AccumulatorKind {
     }
 
     private static long count(BsonValue n) {
-        if (!Values.isNumber(n) || !Values.isWhole(n)) {
-            throw FIRST_N_INVALID.because("Value for 'n' must be of integral type, but found %s", Values.show(n));
-        }
-        if (Values.toLong(n) <= 0) {
-            throw FIRST_N_NOT_POSITIVE.because("'n' must be greater than 0, found %s", Values.show(n));
+        if (!Values.isWhole(n) || Values.toLong(n) <= 0) {
+            throw location(
+                    7548606, "parameter 'n' must be coercible to a positive 64-bit integer, found %s", Values.show(n));
         }
         return Values.toLong(n);
     }
@@ -131,5 +128,13 @@ public final class AccumulatorKind {
     @Override
     public String toString() {
         return name;
+    }
+
+    /** Whether the result depends on the order of the input documents. */
+    boolean isOrderSensitive() {
+        return switch (name) {
+            case "$first", "$firstN", "$last", "$lastN", "$push", "$mergeObjects" -> true;
+            default -> false;
+        };
     }
 }

@@ -7,6 +7,7 @@ import static io.ostraka.core.error.ErrorCode.QUERY_EXCEEDED_MEMORY_LIMIT_NO_DIS
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Scope;
@@ -19,7 +20,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import org.bson.BsonDouble;
+import org.bson.BsonInt64;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
 
@@ -28,7 +29,7 @@ import org.bson.BsonValue;
  * buckets, so there may be fewer buckets than asked for.
  */
 final class BucketAutoRun implements StageStreams.Held {
-    private record Item(BsonValue by, RawDocument document) {}
+    private record Item(BsonValue by, long position, RawDocument document) {}
 
     private final Stage.BucketAuto stage;
     private final RunContext context;
@@ -45,8 +46,11 @@ final class BucketAutoRun implements StageStreams.Held {
         StageStreams.forEach(input, context, document -> {
             BsonValue value = Evaluator.evaluate(stage.by(), new Scope(document, context));
             BsonValue by = Values.isMissing(value) ? BsonNull.VALUE : value;
+            if (stage.granularity().isPresent()) {
+                checkRoundable(by);
+            }
             KeyString key = context.collation().key(by);
-            sort.add(key, new Item(by, document), document.size() + key.bytes().length);
+            sort.add(key, new Item(by, count[0], document), document.size() + key.bytes().length);
             count[0]++;
         });
         return new Buckets(sort.inOrder(), Math.max(1, Math.round((double) count[0] / stage.count())));
@@ -63,14 +67,14 @@ final class BucketAutoRun implements StageStreams.Held {
         private final long size;
         private Item next;
         private int made;
-        private double min;
+        private BsonValue min;
 
         Buckets(Iterator<Item> items, long size) {
             this.items = items;
             this.size = size;
             next = items.hasNext() ? items.next() : null;
             if (next != null && stage.granularity().isPresent()) {
-                min = stage.granularity().get().below(number(next.by));
+                min = stage.granularity().get().below(next.by);
             }
         }
 
@@ -82,13 +86,14 @@ final class BucketAutoRun implements StageStreams.Held {
         @Override
         public RawDocument next() {
             boolean last = ++made == stage.count();
-            Bucket bucket = new Bucket(next.by);
-            while (next != null && (last || bucket.count < size)) {
-                take(bucket);
+            try (Bucket bucket = new Bucket(next.by)) {
+                while (next != null && (last || bucket.count < size)) {
+                    take(bucket);
+                }
+                return stage.granularity()
+                        .map(granularity -> rounded(bucket, granularity))
+                        .orElseGet(() -> plain(bucket));
             }
-            return stage.granularity()
-                    .map(granularity -> rounded(bucket, granularity))
-                    .orElseGet(() -> plain(bucket));
         }
 
         private void take(Bucket bucket) {
@@ -106,22 +111,26 @@ final class BucketAutoRun implements StageStreams.Held {
 
         /** A bucket between numbers of a series: it takes what lies below its rounded end. */
         private RawDocument rounded(Bucket bucket, Granularity granularity) {
-            double greatest = number(bucket.last);
-            double max = granularity.above(greatest);
-            while (next != null && (number(next.by) < max || number(next.by) == greatest)) {
+            BsonValue max = granularity.above(bucket.last);
+            while (next != null
+                    && (ValueOrder.ORDER.compare(next.by, max) < 0 || ValueOrder.equal(next.by, bucket.last))) {
                 take(bucket);
             }
-            if (max == 0 && next != null) {
-                max = granularity.below(number(next.by)); // nothing but zeros: they end below what comes next
+            if (!Values.isTrue(max) && next != null) {
+                max = granularity.below(next.by); // nothing but zeros: they end below what comes next
             }
-            RawDocument made = bucket.shown(new BsonDouble(min), new BsonDouble(max));
+            RawDocument made = bucket.shown(min, max);
             min = max;
             return made;
         }
     }
 
     /** What one bucket has gathered. */
-    private final class Bucket {
+    private final class Bucket implements AutoCloseable {
+        private final boolean needsInputOrder =
+                stage.output().stream().anyMatch(field -> field.kind().isOrderSensitive());
+        private final BoundedSort<Item> inputOrder =
+                new BoundedSort<>(0, context.limits().sortBytesMax(), ItemForm.INSTANCE, context.spill());
         private final BsonValue first;
         private final List<Accumulator> accumulators = new ArrayList<>();
         private BsonValue last;
@@ -133,11 +142,23 @@ final class BucketAutoRun implements StageStreams.Held {
         }
 
         void add(Item item) {
-            if (stage.granularity().isPresent()) {
-                var unused = number(item.by);
-            }
+
             last = item.by;
             count++;
+            if (needsInputOrder) {
+                inputOrder.add(KeyString.of(new BsonInt64(item.position)), item, item.document.size());
+            } else {
+                accumulate(item);
+            }
+        }
+
+        @Override
+        public void close() {
+            inputOrder.close();
+        }
+
+        private void accumulate(Item item) {
+            context.interruption().check();
             Scope scope = new Scope(item.document, context);
             long bytes = 0;
             for (int i = 0; i < accumulators.size(); i++) {
@@ -153,6 +174,7 @@ final class BucketAutoRun implements StageStreams.Held {
         }
 
         RawDocument shown(BsonValue min, BsonValue max) {
+            inputOrder.inOrder().forEachRemaining(this::accumulate);
             RawBuilder bucket = new RawBuilder()
                     .openDocument("_id")
                     .put("min", min)
@@ -168,7 +190,7 @@ final class BucketAutoRun implements StageStreams.Held {
         }
     }
 
-    private static double number(BsonValue value) {
+    private static void checkRoundable(BsonValue value) {
         if (!Values.isNumber(value)) {
             throw GRANULARITY_NEEDS_NUMBERS.because(
                     "$bucketAuto can specify a 'granularity' with numeric boundaries only, but found a value with type:"
@@ -180,21 +202,24 @@ final class BucketAutoRun implements StageStreams.Held {
             throw GRANULARITY_NAN.because(
                     "$bucketAuto can specify a 'granularity' with numeric boundaries only, but found a NaN");
         }
-        if (number < 0 || Double.isInfinite(number)) {
+        if (number < 0) {
             throw GRANULARITY_NEGATIVE.because(
-                    "$bucketAuto can specify a 'granularity' with finite, non-negative numbers only, but found %s",
+                    "$bucketAuto can specify a 'granularity' with non-negative numbers only, but found %s",
                     Values.show(value));
         }
-        return number;
     }
 
-    /** A document behind the value it is sorted by, which is a document of one field. */
+    /** A document behind a header with its sort value and input position. */
     private enum ItemForm implements SpillForm<Item> {
         INSTANCE;
 
         @Override
         public byte[] encode(Item item) {
-            byte[] by = new RawBuilder().put("", item.by).build().toByteArray();
+            byte[] by = new RawBuilder()
+                    .put("", item.by)
+                    .put("position", item.position)
+                    .build()
+                    .toByteArray();
             byte[] document = item.document.toByteArray();
             return ByteBuffer.allocate(by.length + document.length)
                     .put(by)
@@ -205,7 +230,10 @@ final class BucketAutoRun implements StageStreams.Held {
         @Override
         public Item decode(byte[] bytes) {
             RawDocument by = RawDocument.of(bytes);
-            return new Item(by.get(""), RawDocument.at(bytes, by.size()).compact());
+            return new Item(
+                    by.get(""),
+                    by.find("position").int64(),
+                    RawDocument.at(bytes, by.size()).compact());
         }
     }
 }

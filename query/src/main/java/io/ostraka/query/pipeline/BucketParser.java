@@ -24,7 +24,7 @@ import static io.ostraka.core.error.ErrorCode.GRANULARITY_NOT_STRING;
 
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.query.expression.Expression;
+import io.ostraka.query.expression.ComparedField;
 import io.ostraka.query.expression.ExpressionParser;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.value.Values;
@@ -127,10 +127,9 @@ final class BucketParser {
     }
 
     private static BsonValue constant(BsonValue value, Variables variables, ErrorCode otherwise) {
-        if (variables.expression(value) instanceof Expression.Literal(var constant)) {
-            return constant;
-        }
-        throw otherwise.because("$bucket needs constant values here, but found %s", Values.show(value));
+        return ComparedField.constant(variables.expression(value))
+                .orElseThrow(() ->
+                        otherwise.because("$bucket needs constant values here, but found %s", Values.show(value)));
     }
 
     static Stage auto(BsonValue argument, Variables variables) {
@@ -165,10 +164,11 @@ final class BucketParser {
             throw BUCKET_AUTO_COUNT_NOT_POSITIVE.because(
                     "The $bucketAuto 'buckets' field must be greater than 0, but found: %s", Values.show(buckets));
         }
+        BsonDocument output = output(options, BUCKET_AUTO_OUTPUT_NOT_OBJECT);
         return new Stage.BucketAuto(
                 variables.expression(by),
                 (int) Values.toLong(buckets),
-                new AccumulatedParser(variables).fields(output(options, BUCKET_AUTO_OUTPUT_NOT_OBJECT)),
+                new AccumulatedParser(variables).fields(output.isEmpty() ? COUNT : output),
                 Optional.ofNullable(granularity)
                         .map(name -> Granularity.of(name.asString().getValue())),
                 options);

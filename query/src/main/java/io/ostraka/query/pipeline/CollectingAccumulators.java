@@ -1,6 +1,6 @@
 package io.ostraka.query.pipeline;
 
-import static io.ostraka.core.error.ErrorCode.MERGE_OBJECTS_NEEDS_OBJECT;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.key.KeyString;
@@ -99,9 +99,11 @@ final class CollectingAccumulators {
                 return;
             }
             if (!value.isDocument()) {
-                throw MERGE_OBJECTS_NEEDS_OBJECT.because(
+                throw location(
+                        5911200,
                         "$mergeObjects requires object inputs, but input %s is of type %s",
-                        Values.show(value), Values.typeName(value));
+                        Values.show(value),
+                        Values.typeName(value));
             }
             merged.putAll(value.asDocument());
             bytes += RawCursor.of(value).elementSize();

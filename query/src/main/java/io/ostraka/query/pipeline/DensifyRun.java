@@ -1,28 +1,22 @@
 package io.ostraka.query.pipeline;
 
-import static io.ostraka.core.error.ErrorCode.DENSIFY_NOT_NUMBER_OR_DATE;
 import static io.ostraka.core.error.ErrorCode.DENSIFY_TOO_MANY;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.path.FieldPath;
-import io.ostraka.query.expression.Evaluator;
-import io.ostraka.query.expression.Expression;
-import io.ostraka.query.expression.ExpressionParser;
-import io.ostraka.query.expression.Scope;
+import io.ostraka.query.date.DateZone;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.sort.SortPattern;
 import io.ostraka.query.value.Arithmetic;
 import io.ostraka.query.value.Values;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import org.bson.BsonDocument;
-import org.bson.BsonInt64;
-import org.bson.BsonString;
+import org.bson.BsonDateTime;
 import org.bson.BsonValue;
 
 /** One {@code $densify} being run, partition by partition: documents are made where a step has none. */
@@ -39,10 +33,9 @@ final class DensifyRun implements StageStreams.Held {
     DensifyRun(Stage.Densify stage, RunContext context) {
         this.stage = stage;
         this.context = context;
-        List<Expression> fields = new ArrayList<>();
-        stage.partitionBy().forEach(path -> fields.add(new Expression.Field(path)));
+
         SortPattern order = new SortPattern(List.of(new SortPattern.Part(stage.field(), false)));
-        this.sort = new PartitionSort("$densify", new Expression.ArrayOf(fields), order, context);
+        this.sort = new PartitionSort("$densify", GapParser.partitionKey(stage.partitionBy()), order, context);
     }
 
     Iterator<RawDocument> run(DocumentStream input) {
@@ -78,7 +71,8 @@ final class DensifyRun implements StageStreams.Held {
             return;
         }
         if (!(stage.unit().isPresent() ? value.isDateTime() : Values.isNumber(value))) {
-            throw DENSIFY_NOT_NUMBER_OR_DATE.because(
+            throw location(
+                    value.isDateTime() || Values.isNumber(value) ? 6053600 : 5733201,
                     "PlanExecutor error during aggregation :: caused by :: Densify field type must be numeric, or a"
                             + " date where there is a unit, but is %s",
                     Values.typeName(value));
@@ -150,20 +144,20 @@ final class DensifyRun implements StageStreams.Held {
 
     /** The steps of one partition, of which those that no document stands on are made. */
     private final class Grid {
-        private final BsonValue from;
+
         private final BsonValue to;
         private final boolean inclusive;
         private final RawDocument like;
-        private long steps;
+
         private BsonValue next;
 
         /** @param like a document of the partition */
         Grid(BsonValue from, BsonValue to, boolean inclusive, RawDocument like) {
-            this.from = from;
+
             this.to = to;
             this.inclusive = inclusive;
             this.like = like;
-            next = from;
+            next = from.isDateTime() ? from : Arithmetic.add(from, Arithmetic.zeroLike(stage.step()));
         }
 
         boolean isWithin() {
@@ -178,6 +172,7 @@ final class DensifyRun implements StageStreams.Held {
         /** Nothing is made where a document stands. */
         void pass(BsonValue value) {
             if (isWithin() && ValueOrder.equal(next, value)) {
+                next = value;
                 advance();
             }
         }
@@ -192,26 +187,20 @@ final class DensifyRun implements StageStreams.Held {
             for (FieldPath path : stage.partitionBy()) {
                 BsonValue value = value(like, path);
                 if (!Values.isMissing(value)) {
-                    document = PathSetting.set(document, path, value, context);
+                    document = PathSetting.set(document, path, value);
                 }
             }
-            document = PathSetting.set(document, stage.field(), next, context);
+            document = PathSetting.set(document, stage.field(), next);
             advance();
             return document;
         }
 
         private void advance() {
-            steps++;
-            BsonValue amount = Arithmetic.multiply(stage.step(), Values.integer(steps));
-            next = stage.unit().isEmpty() ? Arithmetic.add(from, amount) : later(Values.toLong(amount));
-        }
-
-        private BsonValue later(long amount) {
-            BsonDocument add = new BsonDocument("startDate", from)
-                    .append("unit", new BsonString(stage.unit().orElseThrow()))
-                    .append("amount", new BsonInt64(amount));
-            Expression expression = ExpressionParser.parse(new BsonDocument("$dateAdd", add));
-            return Evaluator.evaluate(expression, new Scope(RawDocument.EMPTY, context));
+            next = stage.unit().isEmpty()
+                    ? Arithmetic.add(next, stage.step())
+                    : new BsonDateTime(stage.unit()
+                            .get()
+                            .add(next.asDateTime().getValue(), Values.toLong(stage.step()), DateZone.UTC));
         }
     }
 }

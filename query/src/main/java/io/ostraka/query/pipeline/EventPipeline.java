@@ -3,6 +3,7 @@ package io.ostraka.query.pipeline;
 import static io.ostraka.core.error.ErrorCode.BSON_OBJECT_TOO_LARGE;
 import static io.ostraka.core.error.ErrorCode.CHANGE_STREAM_FATAL_ERROR;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
+import static io.ostraka.core.error.ErrorCode.UNRECOGNIZED_STAGE;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
@@ -73,6 +74,9 @@ public final class EventPipeline {
             }
             if (!Pipeline.names().contains(name)) {
                 throw ErrorCode.UNRECOGNIZED_STAGE.because("Unrecognized pipeline stage name: '%s'", name);
+            }
+            if (!StageParser.TABLE.containsKey(name)) {
+                throw UNRECOGNIZED_STAGE.because("Unrecognized pipeline stage name: '%s'", name);
             }
             if (!ALLOWED.contains(name)) {
                 throw ILLEGAL_OPERATION.because("%s is not permitted in a $changeStream pipeline", name);

@@ -5,11 +5,12 @@ import static io.ostraka.core.error.ErrorCode.GRAPH_LOOKUP_DEPTH_NEGATIVE;
 import static io.ostraka.core.error.ErrorCode.GRAPH_LOOKUP_DEPTH_NOT_NUMBER;
 import static io.ostraka.core.error.ErrorCode.GRAPH_LOOKUP_DEPTH_NOT_WHOLE;
 import static io.ostraka.core.error.ErrorCode.GRAPH_LOOKUP_NEEDS;
-import static io.ostraka.core.error.ErrorCode.GRAPH_LOOKUP_NOT_OBJECT;
 import static io.ostraka.core.error.ErrorCode.GRAPH_LOOKUP_NOT_STRING;
 import static io.ostraka.core.error.ErrorCode.GRAPH_LOOKUP_RESTRICTION_NOT_OBJECT;
 import static io.ostraka.core.error.ErrorCode.GRAPH_LOOKUP_UNKNOWN;
+import static io.ostraka.core.error.ErrorCode.IDL_UNKNOWN_FIELD;
 import static io.ostraka.core.error.ErrorCode.STAGE_NOT_IN_LOOKUP;
+import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
@@ -71,7 +72,8 @@ final class ForeignParser {
     private static void known(String stage, BsonDocument options, Set<String> known) {
         for (String name : options.keySet()) {
             if (!known.contains(name)) {
-                throw FAILED_TO_PARSE.because("unknown argument to %s: %s", stage, name);
+                throw (stage.equals("$lookup") ? FAILED_TO_PARSE : IDL_UNKNOWN_FIELD)
+                        .because("unknown argument to %s: %s", stage, name);
             }
         }
     }
@@ -96,7 +98,7 @@ final class ForeignParser {
             return List.of();
         }
         if (!pipeline.isArray() || !pipeline.asArray().stream().allMatch(BsonValue::isDocument)) {
-            throw FAILED_TO_PARSE.because("'pipeline' of %s must be an array of objects", stage);
+            throw TYPE_MISMATCH.because("'pipeline' of %s must be an array of objects", stage);
         }
         List<RawDocument> stages = new ArrayList<>();
         pipeline.asArray().forEach(each -> stages.add(RawDocument.of(each.asDocument())));
@@ -164,7 +166,7 @@ final class ForeignParser {
 
     static Stage graphLookup(BsonValue argument, Variables outer) {
         if (!argument.isDocument()) {
-            throw GRAPH_LOOKUP_NOT_OBJECT.because(
+            throw FAILED_TO_PARSE.because(
                     "the $graphLookup stage specification must be an object, but found %s", Values.typeName(argument));
         }
         BsonDocument options = argument.asDocument();
@@ -174,6 +176,9 @@ final class ForeignParser {
                             .contains(name)) {
                 throw GRAPH_LOOKUP_UNKNOWN.because("Unknown argument to $graphLookup: %s", name);
             }
+        }
+        if (!options.isString("from")) {
+            throw FAILED_TO_PARSE.because("$graphLookup requires 'from' to be the name of a collection");
         }
         if (!options.keySet().containsAll(GRAPH_NEEDS)) {
             throw GRAPH_LOOKUP_NEEDS.because(

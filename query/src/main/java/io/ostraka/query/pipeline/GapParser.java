@@ -4,9 +4,11 @@ import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.IDL_FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.IDL_UNKNOWN_FIELD;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.date.DateUnit;
 import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.ExpressionParser;
 import io.ostraka.query.expression.Variables;
@@ -34,28 +36,26 @@ final class GapParser {
         BsonDocument options =
                 options("$fill", argument, Set.of("partitionBy", "partitionByFields", "sortBy", "output"), "output");
         BsonDocument output = document("$fill", options, "output");
-        if (output.isEmpty()) {
-            throw FAILED_TO_PARSE.because("the 'output' of $fill must name at least one field");
-        }
+
         BsonDocument constants = new BsonDocument();
         Map<FieldPath, Stage.Fill.Method> methods = new LinkedHashMap<>();
         output.forEach((name, how) -> {
-            BsonDocument one = how.isDocument() ? how.asDocument() : new BsonDocument();
-            if (one.size() != 1 || !one.containsKey("value") && !one.containsKey("method")) {
-                throw FAILED_TO_PARSE.because("each field of $fill's output needs either 'method' or 'value'");
+            if (!how.isDocument()) {
+                throw location(6050200, "Each fill output specification must be an object with exactly one field");
+            }
+            BsonDocument one = options("$fill.output", how, Set.of("method", "value"));
+            if (one.size() > 1) {
+                throw location(6050203, "each field of $fill's output needs either 'method' or 'value', not both");
             }
             if (one.containsKey("value")) {
                 BsonArray parts = new BsonArray(List.of(new BsonString("$" + name), one.get("value")));
                 constants.put(name, new BsonDocument("$ifNull", parts));
-            } else {
+            } else if (one.containsKey("method")) {
                 methods.put(ExpressionParser.path(name), method(one.get("method")));
             }
         });
         List<Stage> stages = new ArrayList<>();
-        if (!constants.isEmpty()) {
-            Projection adding = Projection.parseAddFields("$addFields", constants, variables);
-            stages.add(new Stage.Project("$addFields", adding, constants));
-        }
+
         Expression partition = partition(options, variables);
         if (!methods.isEmpty()) {
             BsonDocument sent = options.clone();
@@ -63,6 +63,10 @@ final class GapParser {
             left.keySet().removeAll(constants.keySet());
             sent.put("output", left);
             stages.add(new Stage.Fill(partition, sort(options, methods), methods, sent));
+        }
+        if (!constants.isEmpty()) {
+            stages.add(new Stage.Project(
+                    "$addFields", Projection.parseAddFields("$addFields", constants, variables), constants));
         }
         return stages;
     }
@@ -73,18 +77,19 @@ final class GapParser {
             case "linear" -> Stage.Fill.Method.LINEAR;
             case "locf" -> Stage.Fill.Method.LOCF;
             default ->
-                throw FAILED_TO_PARSE.because("Method must be either 'locf' or 'linear', not %s", Values.show(name));
+                throw location(
+                        name.isString() ? 6050202 : 14,
+                        "Method must be either 'locf' or 'linear', not %s",
+                        Values.show(name));
         };
     }
 
     private static SortPattern sort(BsonDocument options, Map<FieldPath, Stage.Fill.Method> methods) {
-        if (!options.containsKey("sortBy")) {
-            throw FAILED_TO_PARSE.because("'sortBy' must be specified where $fill uses a method");
-        }
-        SortPattern by = SortPattern.parse(RawDocument.of(document("$fill", options, "sortBy")));
-        if (by.isEmpty()
-                || methods.containsValue(Stage.Fill.Method.LINEAR) && by.parts().size() != 1) {
-            throw FAILED_TO_PARSE.because("'sortBy' of $fill must name one field for the method 'linear'");
+        SortPattern by = options.get("sortBy", BsonNull.VALUE).isNull()
+                ? SortPattern.NATURAL
+                : SortPattern.parse(RawDocument.of(document("$fill", options, "sortBy")));
+        if (methods.containsValue(Stage.Fill.Method.LINEAR) && by.parts().size() != 1) {
+            throw location(605001, "'sortBy' of $fill must name one field for the method 'linear'");
         }
         return by;
     }
@@ -92,12 +97,10 @@ final class GapParser {
     private static Expression partition(BsonDocument options, Variables variables) {
         if (options.containsKey("partitionByFields")) {
             if (options.containsKey("partitionBy")) {
-                throw FAILED_TO_PARSE.because(
-                        "Maximum one of 'partitionBy' and 'partitionByFields' can be specified in '$fill'");
+                throw location(
+                        6050204, "Maximum one of 'partitionBy' and 'partitionByFields' can be specified in '$fill'");
             }
-            List<Expression> paths = new ArrayList<>();
-            paths(options).forEach(path -> paths.add(new Expression.Field(path)));
-            return new Expression.ArrayOf(paths);
+            return partitionKey(paths(options));
         }
         BsonValue by = options.get("partitionBy", BsonNull.VALUE);
         return variables.expression(by);
@@ -121,45 +124,62 @@ final class GapParser {
         if (!field.isString()) {
             throw TYPE_MISMATCH.because("'field' of $densify must be a string");
         }
-        BsonDocument range =
-                options("$densify.range", options.get("range"), Set.of("step", "unit", "bounds"), "step", "bounds");
+        BsonDocument range = options(
+                "$densify.range",
+                options.get("range").isNull() ? new BsonDocument() : document("$densify", options, "range"),
+                Set.of("step", "unit", "bounds"),
+                "step",
+                "bounds");
         BsonValue step = range.get("step");
         if (!Values.isNumber(step)) {
             throw TYPE_MISMATCH.because("'step' of $densify must be a number, not %s", Values.typeName(step));
         }
         if (!(Values.toDouble(step) > 0)) {
-            throw FAILED_TO_PARSE.because(
-                    "the step parameter in a range statement must be a strictly positive numeric");
+            throw location(5733401, "the step parameter in a range statement must be a strictly positive numeric");
         }
-        Optional<String> unit = Optional.ofNullable(range.get("unit"))
-                .map(value -> value.isString() ? value.asString().getValue() : "");
+        BsonValue unitName = range.get("unit", BsonNull.VALUE);
+        if (!unitName.isNull() && !unitName.isString()) {
+            throw TYPE_MISMATCH.because("'unit' of $densify must be a string, not %s", Values.typeName(unitName));
+        }
+        Optional<DateUnit> unit = unitName.isNull()
+                ? Optional.empty()
+                : Optional.of(DateUnit.of(unitName.asString().getValue()));
         if (unit.isPresent() && !Values.isWhole(step)) {
-            throw FAILED_TO_PARSE.because("the step of dates must be a whole number");
+            throw location(6586400, "the step of dates must be a whole number");
         }
         FieldPath path = ExpressionParser.path(field.asString().getValue());
         return new Stage.Densify(path, paths(options), step, unit, bounds(range.get("bounds"), unit), options);
     }
 
-    private static Stage.Densify.Bounds bounds(BsonValue bounds, Optional<String> unit) {
+    private static Stage.Densify.Bounds bounds(BsonValue bounds, Optional<DateUnit> unit) {
         if (bounds.isString()) {
             return switch (bounds.asString().getValue()) {
                 case "full" -> new Stage.Densify.Full();
                 case "partition" -> new Stage.Densify.OfPartition();
-                default -> throw FAILED_TO_PARSE.because("bounds must be 'full', 'partition', or two values");
+                default -> throw location(5946802, "bounds must be 'full', 'partition', or two values");
             };
         }
         if (!bounds.isArray() || bounds.asArray().size() != 2) {
-            throw FAILED_TO_PARSE.because("bounds must be 'full', 'partition', or an array of two values");
+            throw location(
+                    bounds.isArray() ? 5733403 : 5733404,
+                    "bounds must be 'full', 'partition', or an array of two values");
         }
         BsonValue from = bounds.asArray().get(0);
         BsonValue to = bounds.asArray().get(1);
         boolean numbers = Values.isNumber(from) && Values.isNumber(to) && unit.isEmpty();
         boolean dates = from.isDateTime() && to.isDateTime() && unit.isPresent();
-        if (!numbers && !dates) {
-            throw FAILED_TO_PARSE.because("bounds must be two numbers, or two dates with a unit");
-        }
+
         if (io.ostraka.core.bson.ValueOrder.ORDER.compare(from, to) > 0) {
-            throw FAILED_TO_PARSE.because("the lower bound must be less than or equal to the upper bound");
+            throw location(5733402, "the lower bound must be less than or equal to the upper bound");
+        }
+        if (!numbers && !dates) {
+            int code = 5946800;
+            if (Values.isNumber(from)) {
+                code = unit.isPresent() ? 5733409 : 5733406;
+            } else if (from.isDateTime()) {
+                code = to.isDateTime() ? 5733410 : 5733405;
+            }
+            throw location(code, "bounds must be two numbers, or two dates with a unit");
         }
         return new Stage.Densify.Between(from, to);
     }
@@ -187,5 +207,12 @@ final class GapParser {
             }
         }
         return argument.asDocument();
+    }
+
+    /** The partition key of {@code partitionByFields}, which keeps a missing field apart from null. */
+    static Expression partitionKey(List<FieldPath> fields) {
+        return new Expression.ObjectOf(fields.stream()
+                .map(path -> new Expression.Entry(path.text(), new Expression.Field(path)))
+                .toList());
     }
 }

@@ -2,7 +2,6 @@ package io.ostraka.query.pipeline;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.filter.GeoTests;
-import io.ostraka.query.run.RunContext;
 import java.util.Optional;
 import org.bson.BsonDouble;
 
@@ -10,16 +9,16 @@ import org.bson.BsonDouble;
 final class GeoNearRun {
     private GeoNearRun() {}
 
-    static RawDocument told(Stage.GeoNear stage, RawDocument document, RunContext context) {
+    static RawDocument told(Stage.GeoNear stage, RawDocument document) {
         Optional<GeoTests.Nearest> nearest =
                 GeoTests.nearest(document, stage.key().orElseThrow(), stage.near());
         RawDocument told = document;
         if (nearest.isPresent()) {
             BsonDouble distance = new BsonDouble(nearest.get().distance() * stage.multiplier());
-            told = PathSetting.set(told, stage.distanceField(), distance, context);
+            told = PathSetting.set(told, stage.distanceField(), distance);
             if (stage.includeLocs().isPresent()) {
                 told = PathSetting.set(
-                        told, stage.includeLocs().get(), nearest.get().place(), context);
+                        told, stage.includeLocs().get(), nearest.get().place());
             }
         }
         return told;

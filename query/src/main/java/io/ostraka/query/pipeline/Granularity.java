@@ -2,10 +2,13 @@ package io.ostraka.query.pipeline;
 
 import static io.ostraka.core.error.ErrorCode.GRANULARITY_UNKNOWN;
 
+import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.query.value.Arithmetic;
+import io.ostraka.query.value.Values;
 import java.math.BigDecimal;
-import java.math.MathContext;
-import java.math.RoundingMode;
 import java.util.Arrays;
+import java.util.stream.IntStream;
+import org.bson.BsonValue;
 
 /**
  * A series of preferred numbers, whose members are a decade's, times powers of ten, or the powers of two. Zero is below
@@ -25,12 +28,16 @@ final class Granularity {
     static Granularity of(String name) {
         return new Granularity(
                 switch (name) {
-                    case "R5" -> renard(5);
+                    case "R5" -> new double[] {10, 16, 25, 40, 63};
                     case "R10" -> renard(10);
                     case "R20" -> renard(20);
                     case "R40" -> renard(40);
-                    case "R80" -> RENARD_80.clone();
-                    case "1-2-5" -> new double[] {1, 2, 5};
+                    // MongoDB uses only the members of R80 that R40 lacks.
+                    case "R80" ->
+                        IntStream.range(0, 40)
+                                .mapToDouble(i -> RENARD_80[2 * i + 1])
+                                .toArray();
+                    case "1-2-5" -> new double[] {10, 20, 50};
                     case "E6" -> everyOf(E24, 4);
                     case "E12" -> everyOf(E24, 2);
                     case "E24" -> E24.clone();
@@ -49,11 +56,11 @@ final class Granularity {
 
     /** The series R80 of ISO 3; the smaller ones are parts of it. */
     private static final double[] RENARD_80 = {
-        1.00, 1.03, 1.06, 1.09, 1.12, 1.15, 1.18, 1.22, 1.25, 1.28, 1.32, 1.36, 1.40, 1.45, 1.50, 1.55, 1.60, 1.65,
-        1.70, 1.75, 1.80, 1.85, 1.90, 1.95, 2.00, 2.06, 2.12, 2.18, 2.24, 2.30, 2.36, 2.43, 2.50, 2.58, 2.65, 2.72,
-        2.80, 2.90, 3.00, 3.07, 3.15, 3.25, 3.35, 3.45, 3.55, 3.65, 3.75, 3.87, 4.00, 4.12, 4.25, 4.37, 4.50, 4.62,
-        4.75, 4.87, 5.00, 5.15, 5.30, 5.45, 5.60, 5.80, 6.00, 6.15, 6.30, 6.50, 6.70, 6.90, 7.10, 7.30, 7.50, 7.75,
-        8.00, 8.25, 8.50, 8.75, 9.00, 9.25, 9.50, 9.75
+        100, 103, 106, 109, 112, 115, 118, 122, 125, 128, 132, 136, 140, 145, 150, 155, 160, 165,
+        170, 175, 180, 185, 190, 195, 200, 206, 212, 218, 224, 230, 236, 243, 250, 258, 265, 272,
+        280, 290, 300, 307, 315, 325, 335, 345, 355, 365, 375, 387, 400, 412, 425, 437, 450, 462,
+        475, 487, 500, 515, 530, 545, 560, 580, 600, 615, 630, 650, 670, 690, 710, 730, 750, 775,
+        800, 825, 850, 875, 900, 925, 950, 975
     };
 
     private static double[] renard(int count) {
@@ -78,53 +85,60 @@ final class Granularity {
         return series;
     }
 
-    /** The least number of the series that is greater. */
-    double above(double value) {
-        if (value == 0) {
-            return 0;
+    /** The least member that is greater than a number. Zero and infinity stay unchanged. */
+    BsonValue above(BsonValue value) {
+        return neighbor(value, true);
+    }
+
+    /** The greatest member that is less than a number. Zero and infinity stay unchanged. */
+    BsonValue below(BsonValue value) {
+        return neighbor(value, false);
+    }
+
+    private BsonValue neighbor(BsonValue value, boolean above) {
+        if (!Values.isTrue(value) || !Arithmetic.isFinite(value)) {
+            return value;
         }
-        if (decade.length == 0) {
-            return Math.scalb(1.0, Math.getExponent(value) + 1);
-        }
-        for (int exponent = exponent(value) - 3; ; exponent++) {
-            for (double each : decade) {
-                double candidate = scaled(each, exponent);
-                if (candidate > value) {
-                    return candidate;
-                }
+        BigDecimal digits = Arithmetic.toBigDecimal(value);
+        int tens = digits.precision() - digits.scale();
+        double perDecade = decade.length == 0 ? Math.log(10) / Math.log(2) : decade.length;
+        int low = (int) ((tens - 5) * perDecade);
+        int high = (int) ((tens + 2) * perDecade);
+        while (high - low > 1) {
+            int middle = (low + high) >> 1;
+            int order = ValueOrder.ORDER.compare(member(middle, value.isDecimal128()), value);
+            if (above ? order > 0 : order >= 0) {
+                high = middle;
+            } else {
+                low = middle;
             }
         }
+        return member(above ? high : low, value.isDecimal128());
     }
 
-    /** The greatest number of the series that is less; zero for zero. */
-    double below(double value) {
-        if (value == 0) {
-            return 0;
-        }
+    /** Members are numbered in ascending order, from 0 for the first one in {@link #decade} or for 2⁰. */
+    private BsonValue member(int index, boolean decimal) {
         if (decade.length == 0) {
-            int exponent = Math.getExponent(value);
-            return Math.scalb(1.0, Math.scalb(1.0, exponent) == value ? exponent - 1 : exponent);
+            return powerOfTwo(index, decimal);
         }
-        for (int exponent = exponent(value) + 1; ; exponent--) {
-            for (int i = decade.length - 1; i >= 0; i--) {
-                double candidate = scaled(decade[i], exponent);
-                if (candidate < value) {
-                    return candidate;
-                }
-            }
+        int tens = Math.floorDiv(index, decade.length);
+        double base = decade[Math.floorMod(index, decade.length)];
+        if (decimal) {
+            return Arithmetic.toDecimal(
+                    Arithmetic.toBigDecimal(Values.of(base)).multiply(BigDecimal.ONE.movePointRight(tens)));
         }
+        return Values.of(base * Math.pow(10, tens));
     }
 
-    private static int exponent(double value) {
-        return (int) Math.floor(Math.log10(value));
-    }
-
-    /** Exactly the decimal number that is meant, so that 6.3 times ten is 63. */
-    private static double scaled(double of, int exponent) {
-        return BigDecimal.valueOf(of)
-                .scaleByPowerOfTen(exponent)
-                .round(new MathContext(17, RoundingMode.HALF_EVEN))
-                .doubleValue();
+    private static BsonValue powerOfTwo(int exponent, boolean decimal) {
+        if (decimal) {
+            BigDecimal power = BigDecimal.TWO.pow(exponent, Arithmetic.DECIMAL);
+            return Arithmetic.toDecimal(
+                    power.setScale(power.scale() + Arithmetic.DECIMAL.getPrecision() - power.precision()));
+        }
+        return exponent >= 0 && exponent < Long.SIZE - 1
+                ? Values.integer(1L << exponent)
+                : Values.of(Math.scalb(1.0, exponent));
     }
 
     @Override

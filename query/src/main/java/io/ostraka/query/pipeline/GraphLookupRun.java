@@ -6,7 +6,6 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.query.expression.Evaluator;
-import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
@@ -20,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonArray;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonNull;
@@ -51,7 +51,7 @@ final class GraphLookupRun {
         for (int i = 0; i < all.size(); i++) {
             array.put(Integer.toString(i), all.get(i));
         }
-        return PathSetting.set(document, stage.as(), array.build(), context);
+        return PathSetting.set(document, stage.as(), array.build());
     }
 
     /** What a document is connected to, in turn; on disk, where memory does not hold it. */
@@ -85,8 +85,8 @@ final class GraphLookupRun {
         Map<KeyString, BsonValue> first = new LinkedHashMap<>();
         if (start.isArray()) {
             start.asArray().forEach(value -> enter(first, value));
-        } else {
-            enter(first, Values.isMissing(start) ? BsonNull.VALUE : start);
+        } else if (!Values.isMissing(start)) {
+            enter(first, start);
         }
         Map<KeyString, BsonValue> frontier = first;
         for (long depth = 0; !frontier.isEmpty() && (stage.depthMax() < 0 || depth <= stage.depthMax()); depth++) {
@@ -116,10 +116,14 @@ final class GraphLookupRun {
     }
 
     private Map<KeyString, BsonValue> step(BsonArray values, long depth) {
-        BsonDocument connected = new BsonDocument(stage.connectTo().text(), new BsonDocument("$in", values));
-        BsonDocument match = stage.restriction().isEmpty()
-                ? connected
-                : new BsonDocument("$and", new BsonArray(List.of(connected, stage.restriction())));
+        BsonArray conditions = new BsonArray(List.of(JoinValues.filter(stage.connectTo(), values)));
+        if (values.contains(BsonNull.VALUE)) {
+            conditions.add(new BsonDocument(stage.connectTo().text(), new BsonDocument("$exists", BsonBoolean.TRUE)));
+        }
+        if (!stage.restriction().isEmpty()) {
+            conditions.add(stage.restriction());
+        }
+        BsonValue match = conditions.size() == 1 ? conditions.getFirst() : new BsonDocument("$and", conditions);
         List<RawDocument> pipeline = List.of(RawDocument.of(new BsonDocument("$match", match)));
         Map<KeyString, BsonValue> next = new LinkedHashMap<>();
         try (DocumentStream stream = context.foreign()
@@ -143,13 +147,8 @@ final class GraphLookupRun {
         }
         found.add(
                 stage.depthField().isPresent()
-                        ? PathSetting.set(document, stage.depthField().get(), new BsonInt64(depth), context)
+                        ? PathSetting.set(document, stage.depthField().get(), new BsonInt64(depth))
                         : document);
-        BsonValue onward = Evaluator.evaluate(new Expression.Field(stage.connectFrom()), new Scope(document, context));
-        if (onward.isArray()) {
-            onward.asArray().forEach(value -> enter(next, value));
-        } else if (!Values.isMissing(onward)) {
-            enter(next, onward);
-        }
+        JoinValues.at(document, stage.connectFrom()).forEach(value -> enter(next, value));
     }
 }

@@ -2,9 +2,12 @@ package io.ostraka.query.pipeline;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.QUERY_EXCEEDED_MEMORY_LIMIT_NO_DISK_USE_ALLOWED;
+import static io.ostraka.core.error.ErrorCode.SWITCH_NO_BRANCH;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Scope;
@@ -158,13 +161,22 @@ final class GroupRun implements StageStreams.Held {
 
     private void accumulate(RawDocument document) {
         Scope scope = new Scope(document, context);
-        BsonValue id = Evaluator.evaluate(group.id(), scope);
+        BsonValue id = key(scope);
         Member member = member(Values.isMissing(id) ? BsonNull.VALUE : id);
         long before = member.bytes();
         for (int i = 0; i < member.fields.length; i++) {
             Accumulating.add(group.fields().get(i), member.fields[i], document, scope);
         }
         grow(member.bytes() - before);
+    }
+
+    private BsonValue key(Scope scope) {
+        try {
+            return Evaluator.evaluate(group.id(), scope);
+        } catch (CommandException e) {
+            // A value outside the boundaries of $bucket has a code of its own.
+            throw e.code() == SWITCH_NO_BRANCH ? location(7158303, "%s", e.getMessage()) : e;
+        }
     }
 
     private void combine(RawDocument partial) {

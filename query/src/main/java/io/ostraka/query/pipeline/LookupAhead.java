@@ -2,9 +2,6 @@ package io.ostraka.query.pipeline;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
-import io.ostraka.query.expression.Evaluator;
-import io.ostraka.query.expression.Expression;
-import io.ostraka.query.expression.Scope;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
@@ -12,7 +9,6 @@ import io.ostraka.query.index.IndexField;
 import io.ostraka.query.index.IndexKeys;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.query.value.Values;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -164,11 +160,8 @@ final class LookupAhead implements DocumentStream {
 
     /** What a document looks for; empty if that is more than a few plain values. */
     private Optional<List<BsonValue>> local(RawDocument document) {
-        BsonValue value = Evaluator.evaluate(new Expression.Field(equality.local()), new Scope(document, context));
-        List<BsonValue> values = value.isArray()
-                ? value.asArray().getValues()
-                : List.of(Values.isMissing(value) ? BsonNull.VALUE : value);
-        return Optional.of(values).filter(all -> all.stream().allMatch(LookupAhead::isPlain));
+        return Optional.of(JoinValues.local(document, equality.local()))
+                .filter(all -> all.stream().allMatch(LookupAhead::isPlain));
     }
 
     /** Whether a document that has this value has it as a key, and only such a document. */

@@ -4,22 +4,16 @@ import static io.ostraka.core.error.ErrorCode.LOOKUP_TOO_BIG;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Evaluator;
-import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonInt32;
-import org.bson.BsonNull;
 import org.bson.BsonValue;
 
 /** {@code $lookup}: each document with an array of the other collection's that belong to it. */
@@ -52,7 +46,7 @@ final class LookupStream implements DocumentStream {
             return null;
         }
         context.interruption().check();
-        return PathSetting.set(document, stage.as(), joined(document), context);
+        return PathSetting.set(document, stage.as(), joined(document));
     }
 
     private RawDocument joined(RawDocument document) {
@@ -93,7 +87,7 @@ final class LookupStream implements DocumentStream {
         List<RawDocument> pipeline = new ArrayList<>(stage.pipeline());
         boolean brings =
                 !pipeline.isEmpty() && "$documents".equals(pipeline.getFirst().firstName());
-        stage.equality().ifPresent(equality -> pipeline.add(brings ? 1 : 0, RawDocument.of(match(equality, scope))));
+        stage.equality().ifPresent(equality -> pipeline.add(brings ? 1 : 0, RawDocument.of(match(equality, document))));
         return context.foreign()
                 .read(stage.from(), pipeline, stage.outer().with(let).toLet());
     }
@@ -116,27 +110,9 @@ final class LookupStream implements DocumentStream {
         return found.build();
     }
 
-    private static BsonDocument match(Stage.Equality equality, Scope scope) {
-        BsonValue local = Evaluator.evaluate(new Expression.Field(equality.local()), scope);
-        return new BsonDocument("$match", equals(equality.foreign(), local));
-    }
-
-    /** A filter for a value, or for any element of an array. Nothing equals null. */
-    private static BsonDocument equals(FieldPath path, BsonValue value) {
-        if (!value.isArray()) {
-            BsonValue there = Values.isMissing(value) ? BsonNull.VALUE : value;
-            return new BsonDocument(path.text(), new BsonDocument("$eq", there));
-        }
-        BsonArray values = value.asArray();
-        if (values.isEmpty()) {
-            return new BsonDocument("$alwaysFalse", new BsonInt32(1));
-        }
-        if (values.stream().noneMatch(BsonValue::isRegularExpression)) {
-            return new BsonDocument(path.text(), new BsonDocument("$in", values));
-        }
-        BsonArray any = new BsonArray();
-        values.forEach(each -> any.add(new BsonDocument(path.text(), new BsonDocument("$eq", each))));
-        return new BsonDocument("$or", any);
+    private static BsonDocument match(Stage.Equality equality, RawDocument document) {
+        return new BsonDocument(
+                "$match", JoinValues.filter(equality.foreign(), JoinValues.local(document, equality.local())));
     }
 
     @Override

@@ -2,7 +2,7 @@ package io.ostraka.query.pipeline;
 
 import static io.ostraka.core.error.ErrorCode.MERGE_ON_ARRAY;
 import static io.ostraka.core.error.ErrorCode.MERGE_ON_MISSING;
-import static io.ostraka.core.error.ErrorCode.OUTPUT_TO_INTERNAL_DATABASE;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
@@ -43,10 +43,11 @@ public final class MergeStatements {
         this.ids = ids;
     }
 
-    /** @throws io.ostraka.core.error.CommandException 31320 for a database of the server's own */
-    public static void checkTarget(String database) {
+    /** @throws io.ostraka.core.error.CommandException for a database of the server's own */
+    public static void checkTarget(Stage writer, String database) {
         if (Set.of("admin", "config", "local").contains(database)) {
-            throw OUTPUT_TO_INTERNAL_DATABASE.because("Cannot write to internal database: %s", database);
+            throw location(
+                    writer instanceof Stage.Out ? 31321 : 31320, "Cannot write to internal database: %s", database);
         }
     }
 

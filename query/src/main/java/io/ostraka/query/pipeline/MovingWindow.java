@@ -55,7 +55,7 @@ final class MovingWindow implements AutoCloseable {
             whole.combine(before.get(mark - 1 - from).toBson());
         }
         whole.combine(behind.partial());
-        return whole.result();
+        return whole.slidingResult();
     }
 
     private void setMark(int from, int to) {

@@ -3,9 +3,7 @@ package io.ostraka.query.pipeline;
 import io.ostraka.query.value.Arithmetic;
 import io.ostraka.query.value.Total;
 import io.ostraka.query.value.Values;
-import java.math.BigDecimal;
 import org.bson.BsonArray;
-import org.bson.BsonDecimal128;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonInt32;
@@ -30,6 +28,12 @@ final class NumberAccumulators {
         @Override
         public BsonValue result() {
             return total.value();
+        }
+
+        @Override
+        public BsonValue slidingResult() {
+            BsonValue sum = result();
+            return sum.isInt64() ? Values.integer(sum.asInt64().getValue()) : sum;
         }
 
         @Override
@@ -65,14 +69,7 @@ final class NumberAccumulators {
             if (count == 0) {
                 return BsonNull.VALUE;
             }
-            BsonValue sum = total.value();
-            if (sum.isDecimal128()) {
-                return Arithmetic.isFinite(sum)
-                        ? Arithmetic.toDecimal(
-                                Arithmetic.toBigDecimal(sum).divide(BigDecimal.valueOf(count), Arithmetic.DECIMAL))
-                        : new BsonDecimal128(sum.asDecimal128().getValue());
-            }
-            return new BsonDouble(Values.toDouble(sum) / count);
+            return Arithmetic.divide(total.value(), Values.integer(count));
         }
 
         @Override
@@ -119,6 +116,14 @@ final class NumberAccumulators {
         public BsonValue result() {
             long divisor = sample ? count - 1 : count;
             return divisor <= 0 ? BsonNull.VALUE : new BsonDouble(Math.sqrt(squares / divisor));
+        }
+
+        @Override
+        public BsonValue slidingResult() {
+            if (!Double.isFinite(mean)) {
+                return BsonNull.VALUE;
+            }
+            return count == 1 && !sample ? new BsonInt32(0) : result();
         }
 
         @Override

@@ -1,23 +1,28 @@
 package io.ostraka.query.pipeline;
 
 import static io.ostraka.core.error.ErrorCode.FILL_REPEATED_SORT_VALUE;
-import static io.ostraka.core.error.ErrorCode.SLOPE_DATES_WITHOUT_UNIT;
-import static io.ostraka.core.error.ErrorCode.SLOPE_UNIT_WITHOUT_DATES;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.value.Arithmetic;
+import io.ostraka.query.value.Decimals;
+import io.ostraka.query.value.Total;
 import io.ostraka.query.value.Values;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.bson.BsonArray;
 import org.bson.BsonDouble;
+import org.bson.BsonInt64;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
 
@@ -41,6 +46,7 @@ final class NumberWindows {
     }
 
     private BsonValue value(Expression input, int at) {
+        context.interruption().check();
         return Evaluator.evaluate(input, new Scope(partition.get(at), context));
     }
 
@@ -49,24 +55,26 @@ final class NumberWindows {
         return found == null ? BsonNull.VALUE : found.value();
     }
 
-    /** Where a document stands on the axis: the number it is sorted by, or its date in units. */
-    private double position(int at, Optional<Long> unitMillis) {
+    /** The sort value of a document as a number; for a date, its milliseconds. */
+    private BsonValue coordinate(int at, boolean date, int notDate, int unexpectedDate, int notNumber) {
         BsonValue value = position(at);
-        if (value.isDateTime()) {
-            long unit = unitMillis.orElseThrow(() -> SLOPE_DATES_WITHOUT_UNIT.because(
-                    "an operator over dates requires a 'unit', for the sortBy field holds dates"));
-            return (double) value.asDateTime().getValue() / unit;
-        }
-        if (unitMillis.isPresent()) {
-            throw SLOPE_UNIT_WITHOUT_DATES.because(
-                    "an operator with a 'unit' requires the sortBy field to be a Date, not %s", Values.typeName(value));
-        }
-        if (!Values.isNumber(value)) {
-            throw TYPE_MISMATCH.because(
-                    "this window operator requires the sortBy field to be a number or a Date, not %s",
+        if (date != value.isDateTime()) {
+            throw location(
+                    date ? notDate : unexpectedDate,
+                    "a window operator takes a 'unit' if and only if the sortBy field is a date, but it is %s",
                     Values.typeName(value));
         }
-        return Values.toDouble(value);
+        if (!date && !Values.isNumber(value)) {
+            throw location(
+                    notNumber,
+                    "this window operator requires the sortBy field to be a number or a date, not %s",
+                    Values.typeName(value));
+        }
+        return numeric(value);
+    }
+
+    private static BsonValue numeric(BsonValue value) {
+        return value.isDateTime() ? new BsonInt64(value.asDateTime().getValue()) : value;
     }
 
     /** {@code $derivative}: from the first to the last document of the window. */
@@ -83,91 +91,146 @@ final class NumberWindows {
         if (last <= first) {
             return BsonNull.VALUE;
         }
-        BsonValue from = value(slope.input(), first);
-        BsonValue to = value(slope.input(), last);
-        double run = position(last, slope.unitMillis()) - position(first, slope.unitMillis());
-        if (!Values.isNumber(from) || !Values.isNumber(to) || run == 0) {
+        boolean dates = slope.unitMillis().isPresent();
+        BsonValue run = Arithmetic.subtract(
+                coordinate(last, dates, 5624900, 5624901, 5624902),
+                coordinate(first, dates, 5624900, 5624901, 5624902));
+        BsonValue from = numeric(value(slope.input(), first));
+        BsonValue to = numeric(value(slope.input(), last));
+        if (!Values.isNumber(from) || !Values.isNumber(to) || !Values.isTrue(run)) {
             return BsonNull.VALUE;
         }
-        return new BsonDouble((Values.toDouble(to) - Values.toDouble(from)) / run);
+        return Arithmetic.multiply(
+                Arithmetic.divide(Arithmetic.subtract(to, from), run),
+                new BsonInt64(slope.unitMillis().orElse(1L)));
     }
 
     /** {@code $integral}: the area under the line through the window's documents. */
     void areas(Stage.WindowFields.Area area) {
-        WindowPlaces places = new WindowPlaces(partition, area.window(), sortedBy);
+        aggregate(area.window(), () -> new Integral(area));
+    }
+
+    private interface Aggregate {
+        void add(int at);
+
+        BsonValue result();
+    }
+
+    /** Extends an aggregate while the start of the window stays the same, and restarts it when the start moves. */
+    private void aggregate(Stage.WindowFields.Window window, Supplier<Aggregate> factory) {
+        WindowPlaces places = new WindowPlaces(partition, window, sortedBy);
+        Aggregate aggregate = factory.get();
+        int from = 0;
+        int next = 0;
         for (int i = 0; i < partition.size(); i++) {
             context.interruption().check();
             places.moveTo(i);
-            results.accept(places.to() == places.from() ? BsonNull.VALUE : area(area, places.from(), places.to()));
+            if (places.from() != from) {
+                aggregate = factory.get();
+                from = places.from();
+                next = from;
+            }
+            for (; next < places.to(); next++) {
+                aggregate.add(next);
+            }
+            results.accept(places.to() == from ? BsonNull.VALUE : aggregate.result());
         }
     }
 
-    private BsonValue area(Stage.WindowFields.Area area, int from, int to) {
-        double sum = 0;
-        double lastX = 0;
-        double lastY = 0;
-        boolean any = false;
-        for (int i = from; i < to; i++) {
-            BsonValue y = value(area.input(), i);
-            if (!Values.isNumber(y)) {
-                continue;
-            }
-            double x = position(i, area.unitMillis());
-            if (any) {
-                sum += (x - lastX) * (Values.toDouble(y) + lastY) / 2;
-            }
-            any = true;
-            lastX = x;
-            lastY = Values.toDouble(y);
+    private final class Integral implements Aggregate {
+        private final Stage.WindowFields.Area area;
+        private final Total total = new Total();
+        private BsonValue lastX = BsonNull.VALUE;
+        private BsonValue lastY = BsonNull.VALUE;
+
+        Integral(Stage.WindowFields.Area area) {
+            this.area = area;
         }
-        return new BsonDouble(sum);
+
+        @Override
+        public void add(int at) {
+            BsonValue y = value(area.input(), at);
+            if (!Values.isNumber(y)) {
+                return;
+            }
+            BsonValue x = coordinate(at, area.unitMillis().isPresent(), 5423901, 5423902, 5423900);
+            if (!lastX.isNull()) {
+                total.add(Arithmetic.divide(
+                        Arithmetic.multiply(Arithmetic.subtract(x, lastX), Arithmetic.add(y, lastY)),
+                        Values.integer(2)));
+            } else if (Values.isNaN(y)) {
+                total.add(y);
+            }
+            lastX = x;
+            lastY = y;
+        }
+
+        @Override
+        public BsonValue result() {
+            return area.unitMillis()
+                    .map(unit -> Arithmetic.divide(total.value(), new BsonInt64(unit)))
+                    .orElseGet(total::value);
+        }
     }
 
     /** {@code $covariancePop} and {@code $covarianceSamp}, over pairs of which both are numbers. */
     void covariances(Stage.WindowFields.Covariance covariance) {
-        WindowPlaces places = new WindowPlaces(partition, covariance.window(), sortedBy);
-        for (int i = 0; i < partition.size(); i++) {
-            context.interruption().check();
-            places.moveTo(i);
-            results.accept(covariance(covariance, places.from(), places.to()));
-        }
+        aggregate(covariance.window(), () -> new Comoment(covariance));
     }
 
-    private BsonValue covariance(Stage.WindowFields.Covariance covariance, int from, int to) {
-        double meanX = 0;
-        double meanY = 0;
-        double moment = 0;
-        long count = 0;
-        for (int i = from; i < to; i++) {
-            BsonValue x = value(covariance.one(), i);
-            BsonValue y = value(covariance.other(), i);
-            if (Values.isNumber(x) && Values.isNumber(y)) {
-                // Welford's way: no large sums that cancel.
-                count++;
-                double before = Values.toDouble(x) - meanX;
-                meanX += before / count;
-                meanY += (Values.toDouble(y) - meanY) / count;
-                moment += before * (Values.toDouble(y) - meanY);
+    /** Welford's algorithm, which avoids large sums that cancel. */
+    private final class Comoment implements Aggregate {
+        private final Stage.WindowFields.Covariance covariance;
+        private final Total sumX = new Total();
+        private final Total sumY = new Total();
+        private final Total moment = new Total();
+        private long count;
+
+        Comoment(Stage.WindowFields.Covariance covariance) {
+            this.covariance = covariance;
+        }
+
+        @Override
+        public void add(int at) {
+            if (!(value(covariance.pair(), at) instanceof BsonArray pair)
+                    || pair.size() != 2
+                    || !pair.stream().allMatch(Values::isNumber)) {
+                return;
             }
+            sumY.add(pair.get(1));
+            if (count > 0) {
+                moment.add(Arithmetic.multiply(
+                        deviation(pair.get(0), sumX, count), deviation(pair.get(1), sumY, count + 1)));
+            }
+            sumX.add(pair.get(0));
+            count++;
         }
-        long divisor = covariance.sample() ? count - 1 : count;
-        return divisor <= 0 ? BsonNull.VALUE : new BsonDouble(moment / divisor);
+
+        private static BsonValue deviation(BsonValue value, Total sum, long count) {
+            return Arithmetic.subtract(value, Arithmetic.divide(sum.value(), new BsonInt64(count)));
+        }
+
+        @Override
+        public BsonValue result() {
+            long divisor = covariance.sample() ? count - 1 : count;
+            return divisor <= 0 ? BsonNull.VALUE : Arithmetic.divide(moment.value(), new BsonInt64(divisor));
+        }
     }
 
-    /** {@code $expMovingAvg}: null where there is no number, and what comes later goes on from before. */
+    /** {@code $expMovingAvg}: a value that is not a number leaves the average unchanged. */
     void averages(Stage.WindowFields.MovingAverage average) {
-        BsonValue rest = Arithmetic.subtract(new BsonDouble(1), average.alpha());
-        BsonValue now = null;
+        BsonValue rest = Arithmetic.subtract(Values.integer(1), average.alpha());
+        boolean decimal = false;
+        BsonValue now = BsonNull.VALUE;
         for (int i = 0; i < partition.size(); i++) {
             BsonValue next = value(average.input(), i);
-            if (!Values.isNumber(next)) {
-                results.accept(BsonNull.VALUE);
-                continue;
+            if (Values.isNumber(next)) {
+                now = now.isNull()
+                        ? Decimals.of(next)
+                        : Arithmetic.add(Arithmetic.multiply(next, average.alpha()), Arithmetic.multiply(now, rest));
+                decimal |= next.isDecimal128();
             }
-            now = now == null
-                    ? next
-                    : Arithmetic.add(Arithmetic.multiply(next, average.alpha()), Arithmetic.multiply(now, rest));
-            results.accept(now);
+            results.accept(decimal || now.isNull() ? now : new BsonDouble(Values.toDouble(now)));
         }
     }
 
@@ -183,12 +246,11 @@ final class NumberWindows {
 
     /** {@code $linearFill}: on the line between the neighbours that are there; null where there are not two. */
     void interpolated(Expression input) {
-        double[] at = new double[partition.size()];
         int known = -1;
-        double left = 0;
-        for (int i = 0; i < at.length; i++) {
-            at[i] = position(i, position(i).isDateTime() ? Optional.of(1L) : Optional.empty());
-            if (i > 0 && at[i] == at[i - 1]) {
+        BsonValue left = BsonNull.VALUE;
+        for (int i = 0; i < partition.size(); i++) {
+            BsonValue x = coordinate(i, position(i).isDateTime(), 14, 14, 14);
+            if (i > 0 && ValueOrder.equal(x, numeric(position(i - 1)))) {
                 throw FILL_REPEATED_SORT_VALUE.because("There can be no repeated values in the sort field");
             }
             BsonValue own = value(input, i);
@@ -199,16 +261,21 @@ final class NumberWindows {
                 throw TYPE_MISMATCH.because("$linearFill needs numbers, not %s", Values.show(own));
             }
             for (int gap = known + 1; gap < i; gap++) {
-                double share = known < 0 ? 0 : (at[gap] - at[known]) / (at[i] - at[known]);
-                results.accept(
-                        known < 0 ? BsonNull.VALUE : new BsonDouble(left + share * (Values.toDouble(own) - left)));
+                results.accept(known < 0 ? BsonNull.VALUE : interpolate(known, left, i, own, gap));
             }
             results.accept(own);
             known = i;
-            left = Values.toDouble(own);
+            left = own;
         }
-        for (int rest = known + 1; rest < at.length; rest++) {
+        for (int rest = known + 1; rest < partition.size(); rest++) {
             results.accept(BsonNull.VALUE);
         }
+    }
+
+    private BsonValue interpolate(int from, BsonValue left, int to, BsonValue right, int at) {
+        BsonValue start = numeric(position(from));
+        BsonValue slope =
+                Arithmetic.divide(Arithmetic.subtract(right, left), Arithmetic.subtract(numeric(position(to)), start));
+        return Arithmetic.add(left, Arithmetic.multiply(slope, Arithmetic.subtract(numeric(position(at)), start)));
     }
 }

@@ -1,6 +1,6 @@
 package io.ostraka.query.pipeline;
 
-import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
@@ -41,20 +41,23 @@ public final class OutCollection {
      *
      * @param options of the collection that is there
      * @param wanted as the stage asks for it
-     * @throws io.ostraka.core.error.CommandException 72 InvalidOptions
+     * @throws io.ostraka.core.error.CommandException if the options differ
      */
     public static void checkSeries(Namespace target, BsonDocument options, BsonDocument wanted) {
         if (!options.containsKey("timeseries")) {
-            throw INVALID_OPTIONS.because(
+            throw location(
+                    7268700,
                     "%s is no time series: $out cannot make one of it; name another collection or drop it first",
                     target);
         }
         BsonDocument series = options.getDocument("timeseries");
         wanted.forEach((name, value) -> {
             if (!value.equals(series.get(name))) {
-                throw INVALID_OPTIONS.because(
+                throw location(
+                        7406103,
                         "%s is a time series with other options: %s; leave out 'timeseries' to keep them",
-                        target, series.toJson());
+                        target,
+                        series.toJson());
             }
         });
     }

@@ -1,20 +1,21 @@
 package io.ostraka.query.pipeline;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
-import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.IDL_FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.IDL_UNKNOWN_FIELD;
+import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 import static io.ostraka.core.error.ErrorCode.MERGE_INVALID;
 import static io.ostraka.core.error.ErrorCode.MERGE_LET_WITHOUT_PIPELINE;
 import static io.ostraka.core.error.ErrorCode.MERGE_MODES_UNSUPPORTED;
 import static io.ostraka.core.error.ErrorCode.MERGE_ON_EMPTY;
-import static io.ostraka.core.error.ErrorCode.MERGE_ON_INVALID;
 import static io.ostraka.core.error.ErrorCode.MERGE_ON_TWICE;
 import static io.ostraka.core.error.ErrorCode.OUT_INVALID;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.ExpressionParser;
@@ -62,7 +63,13 @@ final class OutputParser {
                     && !collection.asString().getValue().isEmpty()
                     && (database == null || database.isString());
             if (!named) {
-                throw OUT_INVALID.because(
+                ErrorCode code = stage.equals("$out") ? OUT_INVALID : MERGE_INVALID;
+                if (value.isString() || names.isString("coll") && database == null) {
+                    code = INVALID_NAMESPACE;
+                } else if (value.isDocument()) {
+                    code = collection == null ? IDL_FAILED_TO_PARSE : TYPE_MISMATCH;
+                }
+                throw code.because(
                         "%s needs the name of a collection, or {db: name, coll: name}, not %s",
                         stage, Values.show(value));
             }
@@ -89,7 +96,7 @@ final class OutputParser {
 
     static Stage merge(BsonValue argument, Variables outer) {
         if (!argument.isString() && !argument.isDocument()) {
-            throw MERGE_INVALID.because(
+            throw TYPE_MISMATCH.because(
                     "$merge only supports a string or object argument, not %s", Values.typeName(argument));
         }
         BsonDocument options = argument.isString() ? new BsonDocument("into", argument) : argument.asDocument();
@@ -137,8 +144,10 @@ final class OutputParser {
                 return each;
             }
         }
-        throw BAD_VALUE.because(
-                "Enumeration value '%s' for field '$merge.whenMatched' is not a valid value.", Values.show(mode));
+        throw location(
+                mode.isString() ? 2 : 51191,
+                "Enumeration value '%s' for field '$merge.whenMatched' is not a valid value.",
+                Values.show(mode));
     }
 
     private static NotMatched notMatched(BsonValue mode) {
@@ -150,8 +159,10 @@ final class OutputParser {
                 return each;
             }
         }
-        throw BAD_VALUE.because(
-                "Enumeration value '%s' for field '$merge.whenNotMatched' is not a valid value.", Values.show(mode));
+        throw (mode.isString() ? BAD_VALUE : TYPE_MISMATCH)
+                .because(
+                        "Enumeration value '%s' for field '$merge.whenNotMatched' is not a valid value.",
+                        Values.show(mode));
     }
 
     private static void checkModes(Matched matched, NotMatched notMatched) {
@@ -165,7 +176,7 @@ final class OutputParser {
 
     private static Map<String, Expression> let(BsonValue let, Variables outer) {
         if (!let.isDocument()) {
-            throw FAILED_TO_PARSE.because("'let' of $merge must be an object, not %s", Values.typeName(let));
+            throw TYPE_MISMATCH.because("'let' of $merge must be an object, not %s", Values.typeName(let));
         }
         Map<String, Expression> read = new LinkedHashMap<>();
         let.asDocument().forEach((name, value) -> {
@@ -200,8 +211,10 @@ final class OutputParser {
         List<FieldPath> paths = new ArrayList<>();
         for (BsonValue name : names) {
             if (!name.isString()) {
-                throw MERGE_ON_INVALID.because(
-                        "$merge 'on' must be a string or an array of strings, but found %s", Values.typeName(name));
+                throw location(
+                        on.isArray() ? 51134 : 51186,
+                        "$merge 'on' must be a string or an array of strings, but found %s",
+                        Values.typeName(name));
             }
             FieldPath path = ExpressionParser.path(name.asString().getValue());
             if (paths.contains(path)) {

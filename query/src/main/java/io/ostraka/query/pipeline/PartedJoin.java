@@ -61,7 +61,7 @@ final class PartedJoin implements DocumentStream {
             RawBuilder part = new RawBuilder();
             int count = fill(part);
             if (count > 0 || !goesOn) {
-                return PathSetting.set(document, as, part.build(), context);
+                return PathSetting.set(document, as, part.build());
             }
         }
     }

@@ -57,7 +57,8 @@ final class RankingAccumulator implements Accumulator {
         this.single = single;
         Comparator<Ranked> byKey = (one, other) -> Arrays.compareUnsigned(one.key, other.key);
         shown = (shape.descending ? byKey.reversed() : byKey).thenComparingLong(Ranked::arrival);
-        kept = new PriorityQueue<>(shape.keepsLast ? shown : shown.reversed());
+        kept = new PriorityQueue<>(
+                shape.keepsLast ? byKey.thenComparingLong(ranked -> -ranked.arrival) : shown.reversed());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.ostraka.query.pipeline;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.date.DateUnit;
 import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
@@ -64,7 +65,7 @@ public sealed interface Stage {
             FieldPath field,
             List<FieldPath> partitionBy,
             BsonValue step,
-            Optional<String> unit,
+            Optional<DateUnit> unit,
             Bounds bounds,
             BsonDocument source)
             implements Stage {
@@ -117,7 +118,15 @@ public sealed interface Stage {
         public sealed interface Computation {}
 
         /** Which documents around the one at hand are looked at. */
-        public sealed interface Window {}
+        public sealed interface Window {
+            /** Whether documents leave the window as it advances. */
+            default boolean slides() {
+                return switch (this) {
+                    case Documents documents -> documents.lower() != Long.MIN_VALUE;
+                    case Range range -> range.lower().isPresent();
+                };
+            }
+        }
 
         /** From so many before to so many behind it; the least and the greatest long for all. */
         record Documents(long lower, long upper) implements Window {
@@ -129,10 +138,9 @@ public sealed interface Stage {
          *
          * @param unit of time, for dates
          */
-        record Range(Optional<BsonValue> lower, Optional<BsonValue> upper, Optional<String> unit) implements Window {
-            boolean isBounded() {
-                return lower.isPresent() || upper.isPresent();
-            }
+        record Range(Optional<BsonValue> lower, Optional<BsonValue> upper, Optional<DateUnit> unit) implements Window {
+            /** The bound at the current document itself, which excludes its peers with the same value on that side. */
+            static final BsonValue CURRENT = new BsonString("current");
         }
 
         /** Accumulated over a window. */
@@ -145,7 +153,7 @@ public sealed interface Stage {
         record Area(Expression input, Optional<Long> unitMillis, Window window) implements Computation {}
 
         /** {@code $covariancePop} and {@code $covarianceSamp}. */
-        record Covariance(Expression one, Expression other, boolean sample, Window window) implements Computation {}
+        record Covariance(Expression pair, boolean sample, Window window) implements Computation {}
 
         /** {@code $expMovingAvg}. @param alpha the weight of the newest value */
         record MovingAverage(Expression input, BsonValue alpha) implements Computation {}

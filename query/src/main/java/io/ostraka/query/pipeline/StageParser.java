@@ -18,7 +18,6 @@ import static io.ostraka.core.error.ErrorCode.SAMPLE_NOT_NUMBER;
 import static io.ostraka.core.error.ErrorCode.SAMPLE_NOT_OBJECT;
 import static io.ostraka.core.error.ErrorCode.SAMPLE_NOT_POSITIVE;
 import static io.ostraka.core.error.ErrorCode.SKIP_NEGATIVE;
-import static io.ostraka.core.error.ErrorCode.SKIP_NOT_NUMBER;
 import static io.ostraka.core.error.ErrorCode.SORT_BY_COUNT_INVALID;
 import static io.ostraka.core.error.ErrorCode.SORT_BY_COUNT_NOT_PATH;
 import static io.ostraka.core.error.ErrorCode.SORT_BY_COUNT_OF_ANOTHER_TYPE;
@@ -33,6 +32,7 @@ import static io.ostraka.core.error.ErrorCode.UNWIND_NEEDS_PATH;
 import static io.ostraka.core.error.ErrorCode.UNWIND_NOT_STRING;
 import static io.ostraka.core.error.ErrorCode.UNWIND_PATH_WITHOUT_DOLLAR;
 import static io.ostraka.core.error.ErrorCode.UNWIND_UNKNOWN_OPTION;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
@@ -51,6 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -119,6 +120,9 @@ final class StageParser {
     private StageParser() {}
 
     private static List<Stage> fromOutside(String name, BsonValue argument, Variables variables) {
+        if (name.equals("$indexStats") && !argument.equals(new BsonDocument())) {
+            throw location(28803, "The $indexStats stage specification must be an empty object");
+        }
         return List.of(new Stage.FromOutside(name, argument));
     }
 
@@ -203,7 +207,7 @@ final class StageParser {
 
     private static Stage skip(BsonValue argument) {
         if (!Values.isNumber(argument) || !Values.isWhole(argument)) {
-            throw SKIP_NOT_NUMBER.because(
+            throw SKIP_NEGATIVE.because(
                     "invalid argument to $skip stage: it must be a whole number, not %s", Values.show(argument));
         }
         if (Values.toLong(argument) < 0) {
@@ -227,6 +231,11 @@ final class StageParser {
         if (!argument.isDocument()) {
             throw SAMPLE_NOT_OBJECT.because("the $sample stage specification must be an object");
         }
+        for (String option : argument.asDocument().keySet()) {
+            if (!option.equals("size") && !option.equals(Stage.PART)) {
+                throw location(28748, "unrecognized option to $sample: %s", option);
+            }
+        }
         BsonValue size = argument.asDocument().get("size");
         if (size == null) {
             throw SAMPLE_NEEDS_SIZE.because("$sample stage must specify a size");
@@ -234,8 +243,8 @@ final class StageParser {
         if (!Values.isNumber(size)) {
             throw SAMPLE_NOT_NUMBER.because("size argument to $sample must be a number");
         }
-        if (Values.toLong(size) <= 0) {
-            throw SAMPLE_NOT_POSITIVE.because("size argument to $sample must be a positive integer");
+        if (Values.toLong(size) < 0) {
+            throw SAMPLE_NOT_POSITIVE.because("size argument to $sample must not be negative");
         }
         return new Stage.Sample(Values.toLong(size), part(argument.asDocument().get(Stage.PART)), false);
     }
@@ -262,6 +271,12 @@ final class StageParser {
         }
         if (field.startsWith("$")) {
             throw COUNT_DOLLAR.because("the count field cannot be a $-prefixed path");
+        }
+        if (field.indexOf('\0') >= 0) {
+            throw location(40159, "the count field cannot contain a null byte");
+        }
+        if (field.equals("_id")) {
+            throw location(15948, "the count field cannot be '_id'");
         }
         if (field.contains(".")) {
             throw COUNT_DOT.because("the count field cannot contain '.'");
@@ -296,12 +311,29 @@ final class StageParser {
         }
         BsonDocument source = argument.asDocument().clone();
         BsonValue part = source.remove(Stage.PART);
+        List<Stage.Accumulated> fields = new AccumulatedParser(variables).fields(source);
         if (!source.containsKey("_id")) {
             throw GROUP_NEEDS_ID.because("a group specification must include an _id");
         }
-        Expression id = variables.expression(source.get("_id"));
-        List<Stage.Accumulated> fields = new AccumulatedParser(variables).fields(source);
+        Expression id = groupKey(source.get("_id"), variables);
+
         return new Stage.Group(id, fields, part(part), source);
+    }
+
+    private static Expression groupKey(BsonValue key, Variables variables) {
+        if (!(key instanceof BsonDocument fields) || ExpressionParser.isOperator(fields)) {
+            return variables.expression(key);
+        }
+        if (fields.values().stream().anyMatch(value -> Values.isNumber(value) || value.isBoolean())) {
+            throw location(17390, "$group does not support inclusion-style expressions");
+        }
+        if (fields.size() != 1) {
+            return variables.expression(key);
+        }
+        // A key with a single field groups missing with null, like a key that is not a document.
+        String name = fields.getFirstKey();
+        return variables.expression(new BsonDocument(
+                name, new BsonDocument("$ifNull", new BsonArray(List.of(fields.get(name), BsonNull.VALUE)))));
     }
 
     private static Stage redact(BsonValue argument, Variables variables) {
@@ -358,6 +390,9 @@ final class StageParser {
                     "expected a string as the path for $unwind stage, got %s", Values.typeName(value));
         }
         String text = value.asString().getValue();
+        if (text.isEmpty()) {
+            throw UNWIND_NEEDS_PATH.because("no path specified to $unwind stage");
+        }
         if (!text.startsWith("$")) {
             throw UNWIND_PATH_WITHOUT_DOLLAR.because(
                     "path option to $unwind stage should be prefixed with a '$': %s", text);

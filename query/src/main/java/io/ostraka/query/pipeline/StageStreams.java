@@ -108,7 +108,7 @@ final class StageStreams {
                         input,
                         document -> Metadata.SORT_KEY.withArray(document, by.valuesOf(document, context.collation())));
             case Stage.Untold _ -> mapping(input, Metadata::without);
-            case Stage.GeoNear near -> mapping(input, document -> GeoNearRun.told(near, document, context));
+            case Stage.GeoNear near -> mapping(input, document -> GeoNearRun.told(near, document));
             case Stage.Documents documents -> later(input, () -> documents(documents, context));
         };
     }
@@ -292,6 +292,9 @@ final class StageStreams {
 
     /** Each document draws a lot, here or where it came from, and the smallest lots win: all have the same chance. */
     private static Iterator<RawDocument> sample(DocumentStream input, Stage.Sample sample, RunContext context) {
+        if (sample.count() == 0) {
+            return Collections.emptyIterator();
+        }
         BoundedSort<RawDocument> lots =
                 new BoundedSort<>(sample.count(), context.limits().sortBytesMax());
         boolean drawn = sample.part() == Stage.Group.Part.COMBINE;
@@ -329,7 +332,8 @@ final class StageStreams {
     private static Iterator<RawDocument> documents(Stage.Documents documents, RunContext context) {
         BsonValue value = Evaluator.evaluate(documents.documents(), new Scope(RawDocument.EMPTY, context));
         if (!value.isArray() || !value.asArray().stream().allMatch(BsonValue::isDocument)) {
-            throw DOCUMENTS_NOT_OBJECTS.because("$documents needs an array of objects, not %s", Values.show(value));
+            throw (value.isArray() ? NEW_ROOT_NOT_OBJECT : DOCUMENTS_NOT_OBJECTS)
+                    .because("$documents needs an array of objects, not %s", Values.show(value));
         }
         return value.asArray().stream()
                 .map(each -> RawDocument.of(each.asDocument()))

@@ -81,34 +81,8 @@ final class UnwindStream implements DocumentStream {
 
     private RawDocument numbered(RawDocument result, BsonValue index) {
         return unwind.indexField().isPresent()
-                ? with(result, unwind.indexField().get(), 0, index)
+                ? PathSetting.set(result, unwind.indexField().get(), index)
                 : result;
-    }
-
-    private static RawDocument with(RawDocument level, FieldPath path, int part, BsonValue value) {
-        RawBuilder builder = new RawBuilder(level.size() + 32);
-        RawCursor field = level.cursor();
-        boolean done = false;
-        while (field.next()) {
-            if (!field.nameEquals(path.part(part))) {
-                builder.element(field);
-                continue;
-            }
-            done = true;
-            put(builder, field.isDocument() ? field.document() : RawDocument.EMPTY, path, part, value);
-        }
-        if (!done) {
-            put(builder, RawDocument.EMPTY, path, part, value);
-        }
-        return builder.build();
-    }
-
-    private static void put(RawBuilder builder, RawDocument below, FieldPath path, int part, BsonValue value) {
-        if (part == path.length() - 1) {
-            builder.put(path.last(), value);
-        } else {
-            builder.put(path.part(part), with(below, path, part + 1, value));
-        }
     }
 
     @Override

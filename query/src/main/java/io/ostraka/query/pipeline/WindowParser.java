@@ -6,15 +6,19 @@ import static io.ostraka.core.error.ErrorCode.IDL_UNKNOWN_FIELD;
 import static io.ostraka.core.error.ErrorCode.RANK_NEEDS_SORT;
 import static io.ostraka.core.error.ErrorCode.RANK_TAKES_NOTHING;
 import static io.ostraka.core.error.ErrorCode.RANK_WITH_WINDOW;
+import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 import static io.ostraka.core.error.ErrorCode.WINDOW_BOUNDS_CROSSED;
-import static io.ostraka.core.error.ErrorCode.WINDOW_RANGE_NEEDS_SORT;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.query.date.DateUnit;
+import io.ostraka.query.expression.ComparedField;
 import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.ExpressionParser;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.sort.SortPattern;
+import io.ostraka.query.value.Decimals;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,17 +27,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonDouble;
 import org.bson.BsonInt32;
+import org.bson.BsonInt64;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
 
 /** Reads {@code $setWindowFields}: accumulators over windows by documents or by range, and the operators of windows alone. */
 final class WindowParser {
     private static final Set<String> KNOWN = Set.of("partitionBy", "sortBy", "output");
-
-    /** Units that are always as long. */
-    private static final Set<String> SHORT_UNITS = Set.of("millisecond", "second", "minute", "hour", "day", "week");
 
     /** Operators of windows alone; accumulators are others. */
     static final List<String> OPERATORS = List.of(
@@ -51,12 +52,12 @@ final class WindowParser {
 
     private final Variables variables;
     private final SortPattern order;
-    private final boolean sorted;
+    private final boolean hasSortBy;
 
-    private WindowParser(Variables variables, SortPattern order) {
+    private WindowParser(Variables variables, SortPattern order, boolean hasSortBy) {
         this.variables = variables;
         this.order = order;
-        this.sorted = !order.isEmpty();
+        this.hasSortBy = hasSortBy;
     }
 
     static Stage setWindowFields(BsonValue argument, Variables variables) {
@@ -70,15 +71,16 @@ final class WindowParser {
                 throw IDL_UNKNOWN_FIELD.because("BSON field '$setWindowFields.%s' is an unknown field.", name);
             }
         }
-        if (!options.containsKey("output") || !options.get("output").isDocument()) {
+        if (options.get("output", BsonNull.VALUE).isNull()) {
             throw IDL_FAILED_TO_PARSE.because("BSON field '$setWindowFields.output' is missing but a required field");
         }
-        BsonValue sortBy = options.get("sortBy", new BsonDocument());
-        if (!sortBy.isDocument()) {
-            throw FAILED_TO_PARSE.because("'sortBy' of $setWindowFields must be an object");
+        BsonValue sortBy = options.get("sortBy", BsonNull.VALUE);
+        if (!sortBy.isNull() && !sortBy.isDocument() || !options.isDocument("output")) {
+            throw TYPE_MISMATCH.because("'sortBy' and 'output' of $setWindowFields must be objects");
         }
-        SortPattern order = SortPattern.parse(RawDocument.of(sortBy.asDocument()));
-        WindowParser parser = new WindowParser(variables, order);
+        SortPattern order =
+                sortBy.isNull() ? SortPattern.NATURAL : SortPattern.parse(RawDocument.of(sortBy.asDocument()));
+        WindowParser parser = new WindowParser(variables, order, !sortBy.isNull());
         List<Stage.WindowFields.Output> outputs = new ArrayList<>();
         options.getDocument("output").forEach((name, value) -> outputs.add(parser.output(name, value)));
         Expression partition = variables.expression(options.get("partitionBy", BsonNull.VALUE));
@@ -112,8 +114,9 @@ final class WindowParser {
             if (rank != null && !argument.equals(new BsonDocument())) {
                 throw RANK_TAKES_NOTHING.because("%s must be specified with '{}' as the value", operator);
             }
-            if (!sorted) {
-                throw RANK_NEEDS_SORT.because("%s must be specified with a top level sortBy expression", operator);
+            if (rank == null ? !hasSortBy : order.isEmpty()) {
+                throw (rank == null ? FAILED_TO_PARSE : RANK_NEEDS_SORT)
+                        .because("%s must be specified with a top level sortBy expression", operator);
             }
             return rank == null ? shift(argument) : new Stage.WindowFields.Rank(rank);
         }
@@ -122,13 +125,16 @@ final class WindowParser {
                 return overAxis(operator, argument, window);
             }
             case "$covariancePop", "$covarianceSamp" -> {
-                return covariance(operator, argument, window);
+                return new Stage.WindowFields.Covariance(
+                        variables.expression(argument), operator.equals("$covarianceSamp"), window(window));
             }
             case "$expMovingAvg", "$linearFill", "$locf" -> {
                 if (window != null) {
                     throw FAILED_TO_PARSE.because("%s does not accept a 'window' field", operator);
                 }
-                needsSort(operator);
+                if (!hasSortBy && operator.equals("$expMovingAvg")) {
+                    throw FAILED_TO_PARSE.because("$expMovingAvg requires an explicit 'sortBy'");
+                }
                 return alongAll(operator, argument);
             }
             default -> {}
@@ -139,12 +145,6 @@ final class WindowParser {
         return new Stage.WindowFields.Over(accumulated, window(window));
     }
 
-    private void needsSort(String operator) {
-        if (!sorted) {
-            throw FAILED_TO_PARSE.because("%s requires a 'sortBy'", operator);
-        }
-    }
-
     private Stage.WindowFields.Computation overAxis(String operator, BsonValue argument, BsonValue window) {
         BsonDocument parts = parts(operator, argument, Set.of("input", "unit"), "input");
         if (order.parts().size() != 1) {
@@ -153,19 +153,19 @@ final class WindowParser {
         if (operator.equals("$derivative") && window == null) {
             throw FAILED_TO_PARSE.because("%s requires explicit window bounds", operator);
         }
+        Stage.WindowFields.Window bounds = window(window);
         Expression input = variables.expression(parts.get("input"));
         Optional<Long> unit = Optional.empty();
         if (parts.containsKey("unit")) {
-            String name = text(parts.get("unit"));
-            if (!SHORT_UNITS.contains(name)) {
-                throw FAILED_TO_PARSE.because("the 'unit' of %s must be 'week' or smaller, not %s", operator, name);
+            DateUnit named = DateUnit.of(text(parts.get("unit")));
+            if (named.millis() > DateUnit.WEEK.millis()) {
+                throw location(5490710, "the 'unit' of %s must be 'week' or smaller", operator);
             }
-            unit = Optional.of(
-                    WindowPlaces.unit(name).orElseThrow().getDuration().toMillis());
+            unit = Optional.of(named.millis());
         }
         return operator.equals("$derivative")
-                ? new Stage.WindowFields.Slope(input, unit, window(window))
-                : new Stage.WindowFields.Area(input, unit, window(window));
+                ? new Stage.WindowFields.Slope(input, unit, bounds)
+                : new Stage.WindowFields.Area(input, unit, bounds);
     }
 
     private static String text(BsonValue value) {
@@ -185,24 +185,13 @@ final class WindowParser {
         return parts;
     }
 
-    private Stage.WindowFields.Computation covariance(String operator, BsonValue argument, BsonValue window) {
-        if (!argument.isArray() || argument.asArray().size() != 2) {
-            throw FAILED_TO_PARSE.because("%s requires an array of two expressions", operator);
-        }
-        return new Stage.WindowFields.Covariance(
-                variables.expression(argument.asArray().get(0)),
-                variables.expression(argument.asArray().get(1)),
-                operator.equals("$covarianceSamp"),
-                window(window));
-    }
-
     private Stage.WindowFields.Computation alongAll(String operator, BsonValue argument) {
         if (operator.equals("$locf")) {
             return new Stage.WindowFields.Filled(variables.expression(argument), Stage.Fill.Method.LOCF);
         }
         if (operator.equals("$linearFill")) {
             if (order.parts().size() != 1) {
-                throw FAILED_TO_PARSE.because("$linearFill must be specified with a sortBy of a single field");
+                throw location(605001, "$linearFill must be specified with a sortBy of a single field");
             }
             return new Stage.WindowFields.Filled(variables.expression(argument), Stage.Fill.Method.LINEAR);
         }
@@ -216,13 +205,15 @@ final class WindowParser {
             if (!Values.isNumber(n) || !Values.isWhole(n) || Values.toLong(n) <= 0) {
                 throw FAILED_TO_PARSE.because("'N' of $expMovingAvg must be an integer greater than 0");
             }
-            return new Stage.WindowFields.MovingAverage(input, new BsonDouble(2.0 / (1.0 + Values.toLong(n))));
+            return new Stage.WindowFields.MovingAverage(
+                    input,
+                    Decimals.divide(new BsonInt32(2), Decimals.add(new BsonInt64(Values.toLong(n)), new BsonInt32(1))));
         }
         BsonValue alpha = parts.get("alpha");
         if (!Values.isNumber(alpha) || !(Values.toDouble(alpha) > 0 && Values.toDouble(alpha) < 1)) {
             throw FAILED_TO_PARSE.because("'alpha' of $expMovingAvg must be between 0 and 1 (exclusive)");
         }
-        return new Stage.WindowFields.MovingAverage(input, alpha);
+        return new Stage.WindowFields.MovingAverage(input, Decimals.of(alpha));
     }
 
     private Stage.WindowFields.Window window(BsonValue window) {
@@ -248,32 +239,34 @@ final class WindowParser {
         if (window.containsKey("documents")) {
             throw FAILED_TO_PARSE.because("Window bounds can specify either 'documents' or 'range', not both.");
         }
-        Optional<String> unit = Optional.ofNullable(window.get("unit")).map(WindowParser::text);
-        unit.filter(name -> WindowPlaces.unit(name).isEmpty()).ifPresent(name -> {
-            throw FAILED_TO_PARSE.because("unknown time unit value: %s", name);
-        });
+        Optional<DateUnit> unit =
+                Optional.ofNullable(window.get("unit")).map(WindowParser::text).map(DateUnit::of);
         BsonValue both = window.get("range");
         if (!both.isArray() || both.asArray().size() != 2) {
             throw FAILED_TO_PARSE.because("'range' must be an array of two bounds");
         }
-        Optional<BsonValue> lower = rangeBound(both.asArray().get(0), unit);
-        Optional<BsonValue> upper = rangeBound(both.asArray().get(1), unit);
-        if (lower.isPresent() && upper.isPresent() && ValueOrder.ORDER.compare(lower.get(), upper.get()) > 0) {
+        Optional<BsonValue> lower = rangeBound(evaluated(both.asArray().get(0)), unit);
+        Optional<BsonValue> upper = rangeBound(evaluated(both.asArray().get(1)), unit);
+        if (lower.isPresent()
+                && upper.isPresent()
+                && ValueOrder.ORDER.compare(offset(lower.get()), offset(upper.get())) > 0) {
             throw WINDOW_BOUNDS_CROSSED.because("Lower bound must not exceed upper bound: %s", Values.show(both));
         }
         boolean bounded = lower.isPresent() || upper.isPresent();
         if (bounded && (order.parts().size() != 1 || order.parts().getFirst().descending())) {
-            throw WINDOW_RANGE_NEEDS_SORT.because("Range-based bounds require an ascending sortBy of a single field");
+            throw location(
+                    order.parts().size() == 1 ? 8947401 : 5339902,
+                    "Range-based bounds require an ascending sortBy of a single field");
         }
         return new Stage.WindowFields.Range(lower, upper, unit);
     }
 
-    private static Optional<BsonValue> rangeBound(BsonValue bound, Optional<String> unit) {
+    private static Optional<BsonValue> rangeBound(BsonValue bound, Optional<DateUnit> unit) {
         if (bound.isString() && bound.asString().getValue().equals("unbounded")) {
             return Optional.empty();
         }
         if (bound.isString() && bound.asString().getValue().equals("current")) {
-            return Optional.of(new BsonInt32(0));
+            return Optional.of(Stage.WindowFields.Range.CURRENT);
         }
         if (!Values.isNumber(bound)
                 || unit.isPresent() && (!Values.isWhole(bound) || Math.abs(Values.toDouble(bound)) > 1e12)) {
@@ -289,13 +282,13 @@ final class WindowParser {
             throw FAILED_TO_PARSE.because("'window' must be an object with the bounds 'documents: [lower, upper]'");
         }
         BsonArray both = bounds.asArray();
-        long lower = bound(both.get(0), Long.MIN_VALUE);
-        long upper = bound(both.get(1), Long.MAX_VALUE);
+        long lower = bound(evaluated(both.get(0)), Long.MIN_VALUE);
+        long upper = bound(evaluated(both.get(1)), Long.MAX_VALUE);
         if (lower > upper) {
             throw WINDOW_BOUNDS_CROSSED.because("Lower bound must not exceed upper bound: %s", Values.show(both));
         }
-        if (!sorted && (lower != Long.MIN_VALUE || upper != Long.MAX_VALUE)) {
-            throw FAILED_TO_PARSE.because("Document-based bounds require a sortBy");
+        if (!hasSortBy && (lower != Long.MIN_VALUE || upper != Long.MAX_VALUE)) {
+            throw location(5339901, "Document-based bounds require a sortBy");
         }
         return new Stage.WindowFields.Documents(lower, upper);
     }
@@ -312,7 +305,7 @@ final class WindowParser {
                 default -> {}
             }
         }
-        if (!Values.isNumber(bound) || !Values.isWhole(bound) || Math.abs(Values.toDouble(bound)) > 1e9) {
+        if (!Values.isWholeInt(bound)) {
             throw FAILED_TO_PARSE.because(
                     "Window bounds must be 'unbounded', 'current', or a whole number, not %s", Values.show(bound));
         }
@@ -331,9 +324,17 @@ final class WindowParser {
             }
         }
         Expression otherwise = variables.expression(parts.get("default", BsonNull.VALUE));
-        if (!(otherwise instanceof Expression.Literal(var constant))) {
-            throw FAILED_TO_PARSE.because("the 'default' of $shift must be a constant");
-        }
+        BsonValue constant = ComparedField.constant(otherwise)
+                .orElseThrow(() -> FAILED_TO_PARSE.because("the 'default' of $shift must be a constant"));
         return new Stage.WindowFields.Shift(variables.expression(parts.get("output")), Values.toLong(by), constant);
+    }
+
+    private static BsonValue offset(BsonValue bound) {
+        return bound.equals(Stage.WindowFields.Range.CURRENT) ? new BsonInt32(0) : bound;
+    }
+
+    /** A bound may be a constant expression. Anything else is returned unchanged, for the caller to reject. */
+    private BsonValue evaluated(BsonValue bound) {
+        return ComparedField.constant(variables.expression(bound)).orElse(bound);
     }
 }

@@ -1,20 +1,17 @@
 package io.ostraka.query.pipeline;
 
-import static io.ostraka.core.error.ErrorCode.DATE_UNIT_INVALID;
 import static io.ostraka.core.error.ErrorCode.WINDOW_RANGE_NEEDS_DATES;
 import static io.ostraka.core.error.ErrorCode.WINDOW_RANGE_NEEDS_NUMBERS;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.date.DateUnit;
+import io.ostraka.query.date.DateZone;
 import io.ostraka.query.value.Arithmetic;
 import io.ostraka.query.value.Values;
-import java.time.DateTimeException;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDateTime;
@@ -40,12 +37,16 @@ final class WindowPlaces {
         RawCursor found = sortedBy.orElseThrow().find(partition.get(at));
         BsonValue value = found == null ? Values.MISSING : found.value();
         if (date && !value.isDateTime()) {
-            throw WINDOW_RANGE_NEEDS_DATES.because(
-                    "Invalid range: Expected the sortBy field to be a Date, but it was %s", Values.typeName(value));
+            throw location(
+                    5429513,
+                    "Invalid range: Expected the sortBy field to be a Date, but it was %s",
+                    Values.typeName(value));
         }
         if (!date && !Values.isNumber(value)) {
-            throw WINDOW_RANGE_NEEDS_NUMBERS.because(
-                    "Invalid range: Expected the sortBy field to be a number, but it was %s", Values.typeName(value));
+            throw (value.isDateTime() ? WINDOW_RANGE_NEEDS_DATES : WINDOW_RANGE_NEEDS_NUMBERS)
+                    .because(
+                            "Invalid range: Expected the sortBy field to be a number, but it was %s",
+                            Values.typeName(value));
         }
         return value;
     }
@@ -60,14 +61,23 @@ final class WindowPlaces {
             case Stage.WindowFields.Range range -> {
                 boolean dates = range.unit().isPresent();
                 int size = partition.size();
-                BsonValue own = range.isBounded() ? value(at, dates) : Values.MISSING;
-                if (range.lower().isPresent()) {
+                BsonValue own =
+                        range.lower().isPresent() || range.upper().isPresent() ? value(at, dates) : Values.MISSING;
+                if (range.lower()
+                        .filter(Stage.WindowFields.Range.CURRENT::equals)
+                        .isPresent()) {
+                    from = at;
+                } else if (range.lower().isPresent()) {
                     BsonValue least = plus(own, range.lower().get(), range.unit());
                     while (from < size && ValueOrder.ORDER.compare(value(from, dates), least) < 0) {
                         from++;
                     }
                 }
-                if (range.upper().isPresent()) {
+                if (range.upper()
+                        .filter(Stage.WindowFields.Range.CURRENT::equals)
+                        .isPresent()) {
+                    to = at + 1;
+                } else if (range.upper().isPresent()) {
                     BsonValue most = plus(own, range.upper().get(), range.unit());
                     while (to < size && ValueOrder.ORDER.compare(value(to, dates), most) <= 0) {
                         to++;
@@ -86,35 +96,10 @@ final class WindowPlaces {
                 : (int) Math.clamp(at + bound, -1L, (long) partition.size());
     }
 
-    private static BsonValue plus(BsonValue value, BsonValue bound, Optional<String> unit) {
-        if (unit.isEmpty()) {
-            return Arithmetic.add(value, bound);
-        }
-        ZonedDateTime date = Instant.ofEpochMilli(value.asDateTime().getValue()).atZone(ZoneOffset.UTC);
-        long amount = Values.toLong(bound);
-        try {
-            ZonedDateTime moved = unit.get().equals("quarter")
-                    ? date.plusMonths(Math.multiplyExact(3, amount))
-                    : date.plus(amount, unit(unit.get()).orElseThrow());
-            return new BsonDateTime(moved.toInstant().toEpochMilli());
-        } catch (DateTimeException | ArithmeticException e) {
-            throw DATE_UNIT_INVALID.because("a bound of a window lies beyond the dates there are");
-        }
-    }
-
-    /** The unit of a name, but for quarters, which are three months. */
-    static Optional<ChronoUnit> unit(String name) {
-        return switch (name) {
-            case "millisecond" -> Optional.of(ChronoUnit.MILLIS);
-            case "second" -> Optional.of(ChronoUnit.SECONDS);
-            case "minute" -> Optional.of(ChronoUnit.MINUTES);
-            case "hour" -> Optional.of(ChronoUnit.HOURS);
-            case "day" -> Optional.of(ChronoUnit.DAYS);
-            case "week" -> Optional.of(ChronoUnit.WEEKS);
-            case "month", "quarter" -> Optional.of(ChronoUnit.MONTHS);
-            case "year" -> Optional.of(ChronoUnit.YEARS);
-            default -> Optional.empty();
-        };
+    private static BsonValue plus(BsonValue value, BsonValue bound, Optional<DateUnit> unit) {
+        return unit.isEmpty()
+                ? Arithmetic.add(value, bound)
+                : new BsonDateTime(unit.get().add(value.asDateTime().getValue(), Values.toLong(bound), DateZone.UTC));
     }
 
     /** The first document of the window. */

@@ -73,8 +73,8 @@ final class WindowRun implements StageStreams.Held {
                 for (int i = 0; i < found.size(); i++) {
                     BsonValue value = found.get(i).get(at);
                     if (!Values.isMissing(value)) {
-                        document =
-                                PathSetting.set(document, stage.outputs().get(i).path(), value, context);
+                        document = PathSetting.addField(
+                                document, stage.outputs().get(i).path(), value, context);
                     }
                 }
                 at++;
@@ -137,7 +137,7 @@ final class WindowRun implements StageStreams.Held {
                     RawDocument document = partition.get(taken);
                     Accumulating.add(over.accumulated(), accumulator, document, new Scope(document, context));
                 }
-                BsonValue result = accumulator.result();
+                BsonValue result = over.window().slides() ? accumulator.slidingResult() : accumulator.result();
                 values.accept(result.isArray() ? new org.bson.BsonArray(List.copyOf(result.asArray())) : result);
             }
         }
@@ -167,10 +167,10 @@ final class WindowRun implements StageStreams.Held {
         for (int i = 0; i < partition.size(); i++) {
             long at = i + shift.by();
             boolean there = at >= 0 && at < partition.size();
-            values.accept(
-                    there
-                            ? Evaluator.evaluate(shift.output(), new Scope(partition.get((int) at), context))
-                            : shift.otherwise());
+            BsonValue value = there
+                    ? Evaluator.evaluate(shift.output(), new Scope(partition.get((int) at), context))
+                    : Values.MISSING;
+            values.accept(Values.isMissing(value) ? shift.otherwise() : value);
         }
     }
 }

@@ -22,18 +22,20 @@ public final class Arithmetic {
     /** Decimal128's digits, ties to even. */
     public static final MathContext DECIMAL = new MathContext(34, RoundingMode.HALF_EVEN);
 
+    private static final MathContext DOUBLE_DIGITS = new MathContext(15, RoundingMode.HALF_EVEN);
+
     private Arithmetic() {}
 
     public static BsonValue add(BsonValue one, BsonValue other) {
-        return combine(one, other, Math::addExact, Double::sum, (a, b) -> a.add(b, DECIMAL));
+        return combine(one, other, Math::addExact, Double::sum, Decimals::add);
     }
 
     public static BsonValue subtract(BsonValue one, BsonValue other) {
-        return combine(one, other, Math::subtractExact, (a, b) -> a - b, (a, b) -> a.subtract(b, DECIMAL));
+        return combine(one, other, Math::subtractExact, (a, b) -> a - b, Decimals::subtract);
     }
 
     public static BsonValue multiply(BsonValue one, BsonValue other) {
-        return combine(one, other, Math::multiplyExact, (a, b) -> a * b, (a, b) -> a.multiply(b, DECIMAL));
+        return combine(one, other, Math::multiplyExact, (a, b) -> a * b, Decimals::multiply);
     }
 
     /** Whether both are int32 or int64. */
@@ -50,9 +52,9 @@ public final class Arithmetic {
             BsonValue other,
             LongBinaryOperator whole,
             DoubleBinaryOperator real,
-            BinaryOperator<BigDecimal> decimal) {
+            BinaryOperator<BsonValue> decimal) {
         if (one.isDecimal128() || other.isDecimal128()) {
-            return combineDecimals(one, other, real, decimal);
+            return decimal.apply(one, other);
         }
         if (one.isDouble() || other.isDouble()) {
             return new BsonDouble(real.applyAsDouble(Values.toDouble(one), Values.toDouble(other)));
@@ -67,16 +69,8 @@ public final class Arithmetic {
         }
     }
 
-    private static BsonValue combineDecimals(
-            BsonValue one, BsonValue other, DoubleBinaryOperator real, BinaryOperator<BigDecimal> decimal) {
-        if (!isFinite(one) || !isFinite(other)) {
-            return toDecimal(real.applyAsDouble(Values.toDouble(one), Values.toDouble(other)));
-        }
-        return toDecimal(decimal.apply(toBigDecimal(one), toBigDecimal(other)));
-    }
-
     public static boolean isFinite(BsonValue number) {
-        double real = number.isDecimal128() || number.isDouble() ? Values.toDouble(number) : 0;
+        double real = number.isDouble() ? Values.toDouble(number) : 0;
         if (number.isDecimal128()) {
             Decimal128 decimal = number.asDecimal128().getValue();
             return !decimal.isNaN() && !decimal.isInfinite();
@@ -88,7 +82,7 @@ public final class Arithmetic {
     public static BigDecimal toBigDecimal(BsonValue number) {
         return switch (number.getBsonType()) {
             case DECIMAL128 -> ValueOrder.exactValue(number.asDecimal128().getValue());
-            case DOUBLE -> new BigDecimal(number.asDouble().getValue(), new MathContext(15, RoundingMode.HALF_EVEN));
+            case DOUBLE -> fifteenDigits(number.asDouble().getValue());
             default -> BigDecimal.valueOf(number.asNumber().longValue());
         };
     }
@@ -100,14 +94,14 @@ public final class Arithmetic {
         if (Double.isInfinite(value)) {
             return new BsonDecimal128(value < 0 ? Decimal128.NEGATIVE_INFINITY : Decimal128.POSITIVE_INFINITY);
         }
-        return toDecimal(new BigDecimal(value, new MathContext(15, RoundingMode.HALF_EVEN)));
+        return Decimals.signed(fifteenDigits(value), Math.copySign(1, value) < 0);
     }
 
     /** Rounds to 34 digits; past the range it is infinite or zero. */
     public static BsonDecimal128 toDecimal(BigDecimal value) {
         BigDecimal rounded = value.round(DECIMAL);
         int top = rounded.precision() - rounded.scale();
-        if (top > 6145) {
+        if (top > 6145 && value.signum() != 0) {
             return new BsonDecimal128(value.signum() < 0 ? Decimal128.NEGATIVE_INFINITY : Decimal128.POSITIVE_INFINITY);
         }
         if (rounded.scale() > 6176) {
@@ -118,13 +112,22 @@ public final class Arithmetic {
         return new BsonDecimal128(new Decimal128(rounded));
     }
 
-    /** Zero of a number's type. */
+    /** The product of a number and zero, which has the number's type, sign and scale. */
     public static BsonValue zeroLike(BsonValue number) {
-        return switch (number.getBsonType()) {
-            case INT32 -> new BsonInt32(0);
-            case INT64 -> new BsonInt64(0);
-            case DOUBLE -> new BsonDouble(0);
-            default -> new BsonDecimal128(Decimal128.POSITIVE_ZERO);
-        };
+        return multiply(number, new BsonInt32(0));
+    }
+
+    /** Divides in decimal if either operand is a decimal, otherwise in double precision. */
+    public static BsonValue divide(BsonValue one, BsonValue other) {
+        return one.isDecimal128() || other.isDecimal128()
+                ? Decimals.divide(one, other)
+                : new BsonDouble(Values.toDouble(one) / Values.toDouble(other));
+    }
+
+    private static BigDecimal fifteenDigits(double value) {
+        BigDecimal digits = new BigDecimal(value, DOUBLE_DIGITS);
+        return value == 0
+                ? digits
+                : digits.setScale(digits.scale() + DOUBLE_DIGITS.getPrecision() - digits.precision());
     }
 }

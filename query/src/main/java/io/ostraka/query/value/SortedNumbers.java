@@ -16,9 +16,10 @@ public final class SortedNumbers {
         this.numbers = numbers;
     }
 
-    /** Sorts a copy. */
+    /** Sorts a copy, without NaNs. */
     public static SortedNumbers of(double[] numbers) {
-        double[] sorted = numbers.clone();
+        double[] sorted =
+                Arrays.stream(numbers).filter(number -> !Double.isNaN(number)).toArray();
         Arrays.sort(sorted);
         return new SortedNumbers(sorted);
     }

@@ -58,18 +58,25 @@ public final class Total {
     /** The sum so far; int32 zero of nothing. */
     public BsonValue value() {
         if (anyDecimal) {
-            BsonValue doubles = Arithmetic.toDecimal(real + error);
-            BsonValue finite = Arithmetic.toDecimal(decimal.add(new BigDecimal(whole), Arithmetic.DECIMAL));
-            BsonValue sum = anyDouble ? Arithmetic.add(finite, doubles) : finite;
-            return special == null ? sum : Arithmetic.add(sum, special);
+            BsonValue binary = Double.isFinite(real) ? Arithmetic.toDecimal(binarySum()) : Arithmetic.toDecimal(real);
+            BsonValue sum = Decimals.add(Arithmetic.toDecimal(decimal), binary);
+            return special == null ? sum : Decimals.add(sum, special);
         }
         if (anyDouble) {
-            return new BsonDouble(whole.doubleValue() + real + error);
+            return new BsonDouble(
+                    whole.signum() == 0 || !Double.isFinite(real)
+                            ? real + error
+                            : binarySum().doubleValue());
         }
         if (whole.bitLength() > 63) {
             return new BsonDouble(whole.doubleValue());
         }
         return anyLong ? new BsonInt64(whole.longValue()) : Values.integer(whole.longValue());
+    }
+
+    /** The exact sum of the integers and the finite doubles. */
+    private BigDecimal binarySum() {
+        return new BigDecimal(whole).add(new BigDecimal(real)).add(new BigDecimal(error));
     }
 
     /** What it has gathered, for another one to combine. */

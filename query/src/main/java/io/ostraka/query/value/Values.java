@@ -122,7 +122,9 @@ public final class Values {
                 }
                 BigDecimal exact = ValueOrder.exactValue(decimal);
                 yield exact.precision() - exact.scale() <= 19
-                        && exact.stripTrailingZeros().scale() <= 0;
+                                && exact.stripTrailingZeros().scale() <= 0
+                                && exact.toBigInteger().bitLength() < Long.SIZE
+                        || exact.signum() == 0;
             }
             default -> false;
         };
@@ -141,7 +143,7 @@ public final class Values {
                     yield decimal.isNegative() ? Long.MIN_VALUE : Long.MAX_VALUE;
                 }
                 BigDecimal exact = ValueOrder.exactValue(decimal);
-                if (exact.precision() - exact.scale() > 19) {
+                if (exact.abs().compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0) {
                     yield exact.signum() < 0 ? Long.MIN_VALUE : Long.MAX_VALUE;
                 }
                 yield exact.precision() - exact.scale() < 0 ? 0 : exact.longValue();
@@ -163,7 +165,18 @@ public final class Values {
         if (decimal.isInfinite()) {
             return decimal.isNegative() ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY;
         }
-        return ValueOrder.exactValue(decimal).doubleValue();
+        return Math.copySign(ValueOrder.exactValue(decimal).doubleValue(), decimal.isNegative() ? -1 : 1);
+    }
+
+    public static boolean isNaN(BsonValue value) {
+        return value.isDouble()
+                ? Double.isNaN(value.asDouble().getValue())
+                : value.isDecimal128() && value.asDecimal128().getValue().isNaN();
+    }
+
+    /** Whether a value is a whole number that fits into 32 bits. */
+    public static boolean isWholeInt(BsonValue value) {
+        return isWhole(value) && toLong(value) == (int) toLong(value);
     }
 
     /** An int32 if it fits, else an int64. */

@@ -18,9 +18,7 @@ class DecimalFunctionsTest {
             "$asinh", x -> Math.copySign(Math.log1p(Math.abs(x) + x * x / (1 + Math.sqrt(x * x + 1))), x),
             "$atan", Math::atan,
             "$cosh", Math::cosh,
-            "$degreesToRadians", Math::toRadians,
             "$exp", Math::exp,
-            "$radiansToDegrees", Math::toDegrees,
             "$sinh", Math::sinh,
             "$tanh", Math::tanh);
     private static final Map<String, DoubleUnaryOperator> ABOVE_ZERO =

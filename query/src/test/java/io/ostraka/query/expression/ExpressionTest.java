@@ -179,7 +179,7 @@ class ExpressionTest {
                 "{$add: 1, $sub: 2}|15983",
                 "{$cmp: [1]}|16020",
                 "'$$zz'|17276",
-                "'$'|40352",
+                "'$'|16872",
                 "'$a.'|40353",
                 "'$a..b'|15998",
                 "{$add: ['x']}|14",
@@ -207,15 +207,14 @@ class ExpressionTest {
                 "{$dateFromParts: {year: 2020, isoWeek: 1}}|40489",
                 "{$dateFromParts: {month: 1}}|40516",
                 "{$dateToParts: {date: '$t', iso8601: 1}}|40521",
-                "{$convert: {input: 'YQ==', to: 'binData'}}|241",
-                "{$convert: {input: 'a', to: 'binData', format: 'base32'}}|9",
+                "{$convert: {input: 'YQ==', to: 'binData'}}|4341115",
+                "{$convert: {input: 'a', to: 'binData', format: 'base32'}}|4341125",
                 "{$convert: {input: 'x', to: {type: 'binData', subtype: 4}, format: 'uuid'}}|241"
             })
     void refusesWithTheOperatorsError(String expression, int code) {
         assertThatThrownBy(() -> evaluate(expression))
                 .isInstanceOfSatisfying(
-                        CommandException.class,
-                        e -> assertThat(e.code().number()).isEqualTo(code));
+                        CommandException.class, e -> assertThat(e.number()).isEqualTo(code));
     }
 
     @Test

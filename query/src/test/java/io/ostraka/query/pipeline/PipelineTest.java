@@ -92,7 +92,7 @@ class PipelineTest {
                 "[{$match: 1}]|15959",
                 "[{$limit: 0}]|15958",
                 "[{$skip: -1}]|5107200",
-                "[{$skip: 'x'}]|15972",
+                "[{$skip: 'x'}]|5107200",
                 "[{$sort: 1}]|15973",
                 "[{$sort: {}}]|15976",
                 "[{$sort: {a: 2}}]|15975",
@@ -112,7 +112,7 @@ class PipelineTest {
                 "[{$group: {_id: 1, v: {$avg: 1}, $ostrakaPart: 'COMBINE'}}]|2",
                 "[{$group: {_id: 1, d: {$sum: 1}, $ostrakaPart: 'COMBINE'}}]|2",
                 "[{$match: {d: {$exists: true}}}, {$group: {_id: 1, d: {$max: 1}, $ostrakaPart: 'COMBINE'}}]|2",
-                "[{$sample: {size: 0}}]|28747",
+                "[{$sample: {size: -1}}]|28747",
                 "[{$bucket: 1}]|40201",
                 "[{$bucket: {groupBy: '$a', boundaries: [1, 2], no: 1}}]|40197",
                 "[{$bucket: {groupBy: '$a'}}]|40198",
@@ -122,7 +122,7 @@ class PipelineTest {
                 "[{$bucket: {groupBy: '$a', boundaries: [2, 1]}}]|40194",
                 "[{$bucket: {groupBy: '$a', boundaries: ['$b', 1]}}]|40191",
                 "[{$bucket: {groupBy: '$a', boundaries: [1, 3], default: 2}}]|40199",
-                "[{$bucket: {groupBy: '$v', boundaries: [1, 2]}}]|40066",
+                "[{$bucket: {groupBy: '$v', boundaries: [1, 2]}}]|7158303",
                 "[{$bucketAuto: 1}]|40240",
                 "[{$bucketAuto: {groupBy: '$a', buckets: 0}}]|40243",
                 "[{$bucketAuto: {groupBy: '$a', buckets: 'x'}}]|40241",
@@ -137,11 +137,11 @@ class PipelineTest {
                 "[{$lookup: {from: 'a', as: 'b', localField: 'c'}}]|9",
                 "[{$lookup: {from: 'a', as: 'b', pipeline: [{$nope: 1}]}}]|40324",
                 "[{$unionWith: 1}]|9",
-                "[{$graphLookup: 1}]|40327",
+                "[{$graphLookup: 1}]|9",
                 "[{$graphLookup: {from: 'a'}}]|40105",
                 "[{$group: {_id: 1, x: {$firstN: {input: '$a'}}}}]|5787906",
-                "[{$group: {_id: 1, x: {$firstN: {input: '$a', n: 0}}}}]|5787908",
-                "[{$group: {_id: 1, x: {$maxN: {input: '$a', n: 'x'}}}}]|5787902",
+                "[{$group: {_id: 1, x: {$firstN: {input: '$a', n: 0}}}}]|7548606",
+                "[{$group: {_id: 1, x: {$maxN: {input: '$a', n: 'x'}}}}]|7548606",
                 "[{$group: {_id: 1, x: {$top: {output: '$a'}}}}]|5788005",
                 "[{$group: {_id: 1, x: {$topN: {output: '$a', sortBy: {a: 1}}}}}]|5788003",
                 "[{$group: {_id: 1, x: {$percentile: {input: '$a', p: [2], method: 'approximate'}}}}]|7750303",
@@ -160,8 +160,7 @@ class PipelineTest {
     void refusesWithTheStagesError(String pipeline, int code) {
         assertThatThrownBy(() -> run(pipeline))
                 .isInstanceOfSatisfying(
-                        CommandException.class,
-                        e -> assertThat(e.code().number()).isEqualTo(code));
+                        CommandException.class, e -> assertThat(e.number()).isEqualTo(code));
     }
 
     private static final List<String> STAGES = List.of(

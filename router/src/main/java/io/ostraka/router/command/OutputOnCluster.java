@@ -69,12 +69,12 @@ final class OutputOnCluster {
         switch (stage) {
             case Stage.Out out -> {
                 Namespace target = new Namespace(out.database().orElse(database), out.collection());
-                MergeStatements.checkTarget(target.database());
+                MergeStatements.checkTarget(out, target.database());
                 out(target, out.timeseries(), bypassValidation, documents, operation);
             }
             case Stage.Merge merge -> {
                 Namespace target = new Namespace(merge.database().orElse(database), merge.collection());
-                MergeStatements.checkTarget(target.database());
+                MergeStatements.checkTarget(merge, target.database());
                 merge(merge, target, bypassValidation, documents, operation);
             }
             default -> throw new IllegalArgumentException("the stage does not write");

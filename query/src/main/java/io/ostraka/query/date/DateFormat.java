@@ -1,23 +1,22 @@
-package io.ostraka.query.expression;
+package io.ostraka.query.date;
 
 import static io.ostraka.core.error.ErrorCode.DATE_FORMAT_ENDS_IN_PERCENT;
 import static io.ostraka.core.error.ErrorCode.DATE_FORMAT_INVALID;
+import static io.ostraka.core.error.ErrorCode.location;
 
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
+import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoField;
 import java.time.temporal.IsoFields;
 import java.util.Locale;
 
 /** Dates as text by a pattern of percent signs ({@code %Y-%m-%d}). */
-final class DateFormat {
+public final class DateFormat {
     /** The form dates take without a pattern. */
-    static final DateFormat ISO = new DateFormat("%Y-%m-%dT%H:%M:%S.%LZ");
+    public static final DateFormat ISO = new DateFormat("%Y-%m-%dT%H:%M:%S.%LZ");
 
     /** The same for a time zone of its own, in which a Z would say what is not true. */
-    static final DateFormat LOCAL = new DateFormat("%Y-%m-%dT%H:%M:%S.%L");
+    public static final DateFormat LOCAL = new DateFormat("%Y-%m-%dT%H:%M:%S.%L");
 
     private final String pattern;
 
@@ -25,27 +24,40 @@ final class DateFormat {
         this.pattern = pattern;
     }
 
-    static DateFormat of(String pattern) {
+    public static DateFormat of(String pattern) {
+        check(pattern);
         return new DateFormat(pattern);
     }
 
-    String format(long millis, ZoneId zone) {
-        ZonedDateTime date = Instant.ofEpochMilli(millis).atZone(zone);
+    /** Rejects a format with an incomplete or unknown specifier. */
+    public static void check(String pattern) {
+        for (int i = pattern.indexOf('%'); i >= 0; i = pattern.indexOf('%', i + 2)) {
+            if (i + 1 == pattern.length()) {
+                throw DATE_FORMAT_ENDS_IN_PERCENT.because("Unmatched '%' at end of format string");
+            }
+            if ("%YmdHMSLjwuUVGbBzZ".indexOf(pattern.charAt(i + 1)) < 0) {
+                throw DATE_FORMAT_INVALID.because(
+                        "Invalid format character '%%%s' in format string", pattern.charAt(i + 1));
+            }
+        }
+    }
+
+    public String format(long millis, DateZone zone) {
+        LocalDateTime date = zone.toLocal(millis);
+        int offsetMinutes = zone.offsetSeconds(millis) / 60;
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < pattern.length(); i++) {
             char c = pattern.charAt(i);
             if (c != '%') {
                 text.append(c);
-            } else if (++i == pattern.length()) {
-                throw DATE_FORMAT_ENDS_IN_PERCENT.because("Unmatched '%%' at end of format string");
             } else {
-                part(pattern.charAt(i), date, text);
+                part(pattern.charAt(++i), date, offsetMinutes, text);
             }
         }
         return text.toString();
     }
 
-    private static void part(char specifier, ZonedDateTime date, StringBuilder text) {
+    private static void part(char specifier, LocalDateTime date, int offsetMinutes, StringBuilder text) {
         switch (specifier) {
             case '%' -> text.append('%');
             case 'Y' -> text.append(padded(date.getYear(), 4));
@@ -66,18 +78,23 @@ final class DateFormat {
             case 'B' ->
                 text.append(DateTimeFormatter.ofPattern("MMMM", Locale.ENGLISH).format(date));
             case 'z' ->
-                text.append(DateTimeFormatter.ofPattern("xx", Locale.ROOT).format(date));
-            case 'Z' -> text.append(date.getOffset().getTotalSeconds() / 60);
-            default -> throw DATE_FORMAT_INVALID.because("Invalid format character '%%%s' in format string", specifier);
+                text.append(offsetMinutes < 0 ? '-' : '+')
+                        .append(padded(Math.abs(offsetMinutes) / 60, 2))
+                        .append(padded(Math.abs(offsetMinutes) % 60, 2));
+            case 'Z' -> text.append(offsetMinutes);
+            default -> throw new IllegalStateException("unchecked format specifier " + specifier);
         }
     }
 
     /** Weeks begin on Sunday; days before the first one are in week 0. */
-    static int week(ZonedDateTime date) {
+    public static int week(LocalDateTime date) {
         return (date.getDayOfYear() + 6 - date.getDayOfWeek().getValue() % 7) / 7;
     }
 
     private static String padded(int number, int width) {
+        if (number < 0) {
+            throw location(18537, "Could not convert date to string: the year %d is negative", number);
+        }
         String digits = Integer.toString(number);
         return "0".repeat(Math.max(0, width - digits.length())) + digits;
     }

@@ -1,29 +1,32 @@
-package io.ostraka.query.expression;
+package io.ostraka.query.date;
 
-import static io.ostraka.core.error.ErrorCode.DATE_FORMAT_ENDS_IN_PERCENT;
 import static io.ostraka.core.error.ErrorCode.DATE_FORMAT_INVALID;
 
 import java.time.DateTimeException;
 import java.time.DayOfWeek;
 import java.time.LocalDate;
-import java.time.Month;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.format.TextStyle;
 import java.time.temporal.ChronoUnit;
 import java.time.temporal.IsoFields;
 import java.time.temporal.TemporalAdjusters;
-import java.util.Locale;
 import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** A text that is read by a pattern of percent signs. Once, by one thread. */
-final class DateReading {
+public final class DateFormatParser {
     private static final int UNKNOWN = -1;
+    private static final Pattern ZONE = Pattern.compile(DateFields.ZONE, Pattern.CASE_INSENSITIVE);
+    private static final Pattern MONTH = Pattern.compile(
+            "jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?"
+                    + "|sep(?:tember|t)?|oct(?:ober)?|nov(?:ember)?|dec(?:ember)?",
+            Pattern.CASE_INSENSITIVE);
+    private static final Pattern FRACTION = Pattern.compile("\\d{1,3}");
 
     private final String text;
     private final boolean zoned;
     private int at;
     private int year = 1970;
+    private boolean hasMonthOrDay;
     private int month = 1;
     private int day = 1;
     private int dayOfYear = UNKNOWN;
@@ -36,13 +39,12 @@ final class DateReading {
     private int minute;
     private int second;
     private int millis;
-    private ZoneId zone;
+    private DateZone zone;
 
-    /** @param zoned whether the time zone was named elsewhere: then the text must not name one */
-    private DateReading(String text, ZoneId zone, boolean zoned) {
+    private DateFormatParser(String text, DateZone zone) {
         this.text = text;
         this.zone = zone;
-        this.zoned = zoned;
+        this.zoned = !zone.isUtc();
     }
 
     /**
@@ -50,9 +52,10 @@ final class DateReading {
      *
      * @throws io.ostraka.core.error.CommandException 18535 or 18536 for a pattern that is none
      */
-    static OptionalLong read(String pattern, String text, ZoneId zone, boolean zoned) {
+    public static OptionalLong parse(String pattern, String text, DateZone zone) {
+        DateFormat.check(pattern);
         try {
-            return new DateReading(text, zone, zoned).read(pattern);
+            return new DateFormatParser(text, zone).read(pattern);
         } catch (DateTimeException | NumberFormatException | StringIndexOutOfBoundsException e) {
             return OptionalLong.empty();
         }
@@ -65,22 +68,20 @@ final class DateReading {
                 if (text.charAt(at++) != c) {
                     return OptionalLong.empty();
                 }
-            } else if (++i == pattern.length()) {
-                throw DATE_FORMAT_ENDS_IN_PERCENT.because("Unmatched '%%' at end of format string");
-            } else if (!field(pattern.charAt(i))) {
+            } else if (!field(pattern.charAt(++i))) {
                 return OptionalLong.empty();
             }
         }
         return at == text.length()
-                ? OptionalLong.of(date().atTime(hour, minute, second, millis * 1_000_000)
-                        .atZone(zone)
-                        .toInstant()
-                        .toEpochMilli())
+                ? OptionalLong.of(zone.toMillis(date().atTime(hour, minute, second, millis * 1_000_000)))
                 : OptionalLong.empty();
     }
 
     private LocalDate date() {
         if (isoYear != UNKNOWN || isoWeek != UNKNOWN || isoDay != UNKNOWN) {
+            if (hasMonthOrDay) {
+                throw new DateTimeException("the format mixes ISO week dates with calendar dates");
+            }
             return LocalDate.of(isoYear == UNKNOWN ? year : isoYear, 1, 4)
                     .with(IsoFields.WEEK_OF_WEEK_BASED_YEAR, isoWeek == UNKNOWN ? 1 : isoWeek)
                     .with(DayOfWeek.of(isoDay == UNKNOWN ? 1 : isoDay));
@@ -94,19 +95,19 @@ final class DateReading {
 
     /** @return whether the text has it here */
     private boolean field(char specifier) {
+        hasMonthOrDay |= "mbBd".indexOf(specifier) >= 0;
         switch (specifier) {
             case '%' -> {
                 return text.charAt(at++) == '%';
             }
             case 'Y' -> year = digits(4);
             case 'm' -> month = digits(2);
-            case 'b' -> month = name(TextStyle.SHORT);
-            case 'B' -> month = name(TextStyle.FULL);
+            case 'b', 'B' -> month = DateFields.month(token(MONTH));
             case 'd' -> day = digits(2);
             case 'H' -> hour = digits(2);
             case 'M' -> minute = digits(2);
             case 'S' -> second = digits(2);
-            case 'L' -> millis = digits(3);
+            case 'L' -> millis = DateFields.fractionMillis(token(FRACTION));
             case 'j' -> dayOfYear = digits(3);
             case 'U' -> week = digits(2);
             case 'w' -> weekday = digits(1);
@@ -134,29 +135,25 @@ final class DateReading {
         return number;
     }
 
-    private int name(TextStyle style) {
-        for (Month each : Month.values()) {
-            String name = each.getDisplayName(style, Locale.ENGLISH);
-            if (text.regionMatches(true, at, name, 0, name.length())) {
-                at += name.length();
-                return each.getValue();
-            }
+    private String token(Pattern pattern) {
+        Matcher match = pattern.matcher(text).region(at, text.length());
+        if (!match.lookingAt()) {
+            throw new DateTimeException("the text does not match the format");
         }
-        throw new DateTimeException("no month");
+        at = match.end();
+        return match.group();
     }
 
     private boolean offset() {
-        int length = text.charAt(at) == 'Z' ? 1 : text.indexOf(':', at) > 0 ? 6 : 5;
-        zone = ZoneId.of(text.substring(at, at + length));
-        at += length;
+        zone = DateFields.zone(token(ZONE));
         return !zoned;
     }
 
     private boolean minutes() {
         char sign = text.charAt(at);
         at += sign == '+' || sign == '-' ? 1 : 0;
-        int minutes = digits(3);
-        zone = ZoneOffset.ofTotalSeconds(60 * (sign == '-' ? -minutes : minutes));
+        int minutes = digits(6);
+        zone = DateZone.ofOffset(60 * (sign == '-' ? -minutes : minutes));
         return !zoned;
     }
 }

@@ -1,0 +1,123 @@
+package io.ostraka.acceptance.reference;
+
+import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.query.value.Arithmetic;
+import io.ostraka.query.value.Values;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+
+/** Recognizes the differences in aggregation that docs/differences.md describes. */
+final class AggregationDifferences {
+    private static final Pattern INEXACT =
+            operators("a?(sin|cos|tan)h?|atan2|exp|ln|log|log10|pow|stdDev(Pop|Samp)|covariance(Pop|Samp)");
+
+    private static final Pattern CHOOSING = operators("(min|max)N?|addToSet|set(Union|Intersection)");
+    private static final Pattern DATE_ADD = operators("date(Add|Subtract)");
+    private static final Pattern ROUNDING = operators("ceil|floor");
+    private static final Pattern DATES =
+            operators("toDate|convert|date\\w+|dayOf\\w+|iso\\w+|year|month|week|hour|minute|second");
+    private static final Pattern SORT_BY_POSITION = Pattern.compile("\"sortBy\": \\{\"\\w+\\.\\d");
+
+    /** Errors of MongoDB for input to which Ostraka gives a meaning. */
+    private static final Set<Integer> LENIENT =
+            Set.of(18537, 31034, 40237, 4341115, 5371602, 5423900, 5624903, 5733408, 5876900);
+
+    private static final BigDecimal DOUBLE_TOLERANCE = new BigDecimal("1e-14");
+    private static final BigDecimal DECIMAL_TOLERANCE = new BigDecimal("1e-31");
+
+    private AggregationDifferences() {}
+
+    static Optional<String> subject(Difference difference) {
+        String command = difference.input().commands().getFirst().toJson();
+        return switch (difference.kind()) {
+            case VALUE -> valueSubject(difference, command);
+            case ACCEPTED ->
+                Optional.of("Lenient aggregation arguments")
+                        .filter(_ -> LENIENT.containsAll(difference.mongodb().codes()));
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<String> valueSubject(Difference difference, String command) {
+        if (INEXACT.matcher(command).find() && differsOnlyBy(difference, AggregationDifferences::lastDigits)) {
+            return Optional.of("Last digits of inexact functions");
+        }
+        if (CHOOSING.matcher(command).find() && differsOnlyBy(difference, ValueOrder::equal)) {
+            return Optional.of("Choice among equal values");
+        }
+        if (DATES.matcher(command).find() && command.contains("\"$oid\": \"f")) {
+            return Optional.of("Dates of ObjectIds after 2038");
+        }
+        if (DATE_ADD.matcher(command).find() && differsOnlyBy(difference, AggregationDifferences::lostSecond)) {
+            return Optional.of("$dateAdd before 1970");
+        }
+        if (ROUNDING.matcher(command).find()
+                && differsOnlyBy(
+                        difference,
+                        (theirs, ours) -> Values.isNaN(theirs)
+                                && ours.isDecimal128()
+                                && Math.abs(Values.toDouble(ours)) >= 1e34)) {
+            return Optional.of("$ceil and $floor of huge decimals");
+        }
+        if (SORT_BY_POSITION.matcher(command).find() && !command.contains("$sortArray")) {
+            return Optional.of("Array positions in sortBy");
+        }
+        if (differsOnlyBy(difference, (theirs, ours) -> theirs.equals(new BsonDocument("", ours)))) {
+            return Optional.of("MinKey and MaxKey in $group");
+        }
+        return Optional.empty();
+    }
+
+    private static boolean lostSecond(BsonValue theirs, BsonValue ours) {
+        return theirs.isDateTime()
+                && ours.isDateTime()
+                && ours.asDateTime().getValue() - theirs.asDateTime().getValue() == 1000;
+    }
+
+    private static boolean lastDigits(BsonValue theirs, BsonValue ours) {
+        if (theirs.getBsonType() != ours.getBsonType()
+                || !(ours.isDouble() || ours.isDecimal128())
+                || !Arithmetic.isFinite(theirs)
+                || !Arithmetic.isFinite(ours)) {
+            return false;
+        }
+        BigDecimal tolerance =
+                Arithmetic.toBigDecimal(ours).abs().multiply(ours.isDouble() ? DOUBLE_TOLERANCE : DECIMAL_TOLERANCE);
+        return Arithmetic.toBigDecimal(theirs)
+                        .subtract(Arithmetic.toBigDecimal(ours))
+                        .abs()
+                        .compareTo(tolerance)
+                <= 0;
+    }
+
+    private static boolean differsOnlyBy(Difference difference, BiPredicate<BsonValue, BsonValue> tolerated) {
+        return agree(
+                new BsonArray(difference.mongodb().replies()),
+                new BsonArray(difference.ostraka().replies()),
+                tolerated);
+    }
+
+    private static boolean agree(BsonValue theirs, BsonValue ours, BiPredicate<BsonValue, BsonValue> tolerated) {
+        if (theirs instanceof BsonDocument one && ours instanceof BsonDocument other) {
+            return List.copyOf(one.keySet()).equals(List.copyOf(other.keySet()))
+                    && one.keySet().stream().allMatch(name -> agree(one.get(name), other.get(name), tolerated));
+        }
+        if (theirs instanceof BsonArray one && ours instanceof BsonArray other) {
+            return one.size() == other.size()
+                    && IntStream.range(0, one.size()).allMatch(i -> agree(one.get(i), other.get(i), tolerated));
+        }
+        return Outcome.identical(theirs, ours) || tolerated.test(theirs, ours);
+    }
+
+    private static Pattern operators(String names) {
+        return Pattern.compile("\"\\$(" + names + ")\":");
+    }
+}
