@@ -158,29 +158,6 @@ public final class DataFolder implements AutoCloseable {
         return stamp;
     }
 
-    /**
-     * Refuses a folder with collated keys of another ICU version, which sort otherwise.
-     *
-     * @throws FolderRefused if it has some
-     */
-    public void checkIcu(String version) {
-        if (!stamp.icu().equals(Stamp.NO_ICU) && !stamp.icu().equals(version)) {
-            throw new FolderRefused(
-                    "The folder " + path + " holds indexes whose strings are sorted by ICU " + stamp.icu()
-                            + "; this program has ICU " + version
-                            + ". Start it with the version that wrote it, drop its indexes and collections with a collation, and"
-                            + " start this one then.");
-        }
-    }
-
-    /** Remembers the ICU version of collated keys from now on, or that there are none. */
-    public void stampIcu(String version) {
-        if (stamp.icu().equals(version)) {
-            return;
-        }
-        write(new Stamp(stamp.format(), stamp.program(), stamp.clusterId(), stamp.memberId(), version));
-    }
-
     private void write(Stamp next) {
         try {
             next.write(path);

@@ -18,7 +18,7 @@ import java.util.UUID;
  * @param program the version of the program that wrote it last
  * @param clusterId the cluster it belongs to
  * @param memberId the member it is; stays the same when ports and paths change
- * @param icu the ICU version of collated keys, or {@link #NO_ICU}
+ * @param icu read only by releases of format 1; each index records its own ICU version
  */
 public record Stamp(int format, String program, UUID clusterId, UUID memberId, String icu) {
     /** The newest format this release reads and writes. */

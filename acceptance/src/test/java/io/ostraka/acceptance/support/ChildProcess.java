@@ -80,6 +80,11 @@ public final class ChildProcess implements AutoCloseable {
         return run(command(classPath, program, arguments), isReady);
     }
 
+    /** Starts any command and waits until it printed a line. */
+    public static ChildProcess startCommand(List<String> command, Predicate<String> isReady) {
+        return run(command, isReady).awaitReady();
+    }
+
     private static ChildProcess run(List<String> command, Predicate<String> isReady) {
         try {
             return new ChildProcess(

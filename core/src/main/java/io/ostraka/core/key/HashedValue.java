@@ -25,14 +25,18 @@ public final class HashedValue {
     private HashedValue() {}
 
     public static long of(BsonValue value) {
-        return of(RawCursor.of(value));
+        return of(value, HashVersion.V2);
+    }
+
+    public static long of(BsonValue value, HashVersion version) {
+        return of(RawCursor.of(value), version);
     }
 
     /** The hash of the value a cursor stands on. */
-    public static long of(RawCursor value) {
+    public static long of(RawCursor value, HashVersion version) {
         MessageDigest digest = md5();
         putInt(digest, 0);
-        add(digest, value, false);
+        add(digest, value, false, version);
         return Bytes.getLong(digest.digest(), 0);
     }
 
@@ -44,7 +48,7 @@ public final class HashedValue {
         }
     }
 
-    private static void add(MessageDigest digest, RawCursor value, boolean named) {
+    private static void add(MessageDigest digest, RawCursor value, boolean named, HashVersion version) {
         putInt(digest, ValueOrder.canonicalType(value.typeByte()));
         if (named) {
             digest.update(value.array(), value.nameOffset(), value.nameLength() + 1);
@@ -54,24 +58,26 @@ public final class HashedValue {
             case 0x10 -> putLong(digest, value.int32());
             case 0x12 -> putLong(digest, value.int64());
             case 0x13 -> putLong(digest, whole(value.value().asDecimal128().getValue()));
-            case 0x03, 0x04 -> addAll(digest, value.document());
+            case 0x03, 0x04 -> addAll(digest, value.document(), version);
             case 0x0F -> {
                 int codeAt = value.valueOffset() + 8;
                 int codeLength = Bytes.getInt(value.array(), value.valueOffset() + 4);
                 digest.update(value.array(), codeAt, codeLength);
-                addAll(digest, RawDocument.at(value.array(), codeAt + codeLength));
+                addAll(digest, RawDocument.at(value.array(), codeAt + codeLength), version);
             }
             default -> digest.update(value.array(), value.valueOffset(), value.valueSize());
         }
     }
 
-    private static void addAll(MessageDigest digest, RawDocument document) {
+    private static void addAll(MessageDigest digest, RawDocument document, HashVersion version) {
         RawCursor element = document.cursor();
         while (element.next()) {
-            add(digest, element, true);
+            add(digest, element, true, version);
         }
         putInt(digest, 0);
-        digest.update((byte) 0);
+        if (version == HashVersion.V1) {
+            digest.update((byte) 0);
+        }
     }
 
     private static long whole(double value) {

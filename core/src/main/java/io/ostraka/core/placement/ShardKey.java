@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.SHARD_KEY_NOT_FOUND;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.key.HashedValue;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.KeyStringBuilder;
@@ -44,8 +45,10 @@ public final class ShardKey {
     private final BsonDocument defaults;
     private final List<Field> fields;
     private final byte[] lowest;
+    private final HashVersion hashVersion;
 
-    private ShardKey(BsonDocument pattern, BsonDocument defaults, List<Field> fields) {
+    private ShardKey(BsonDocument pattern, BsonDocument defaults, List<Field> fields, HashVersion hashVersion) {
+        this.hashVersion = hashVersion;
         this.pattern = pattern;
         this.defaults = defaults;
         this.fields = List.copyOf(fields);
@@ -89,7 +92,7 @@ public final class ShardKey {
             refuseCollision(pattern, seen, name);
             fields.add(new Field(name, path, isHashed, BsonNull.VALUE));
         }
-        return new ShardKey(pattern, new BsonDocument(), fields);
+        return new ShardKey(pattern, new BsonDocument(), fields, HashVersion.V1);
     }
 
     /**
@@ -110,14 +113,31 @@ public final class ShardKey {
 
     /** Reads {@link #toBson}. */
     public static ShardKey of(BsonDocument stored) {
+        if (stored.isDocument("key")) {
+            return of(stored.getDocument("key")).withHashVersion(HashVersion.read(stored));
+        }
         // A pattern's values are numbers and strings, so these two are no pattern.
         return stored.isDocument("pattern")
                 ? parse(stored.getDocument("pattern")).withDefaults(stored.getDocument("defaults"))
                 : parse(stored);
     }
 
-    /** For storing and sending: the pattern, or {@code {pattern, defaults}} where there are defaults. */
+    /** The hash function. It is not part of {@link #equals}, which compares keys as a user specifies them. */
+    public HashVersion hashVersion() {
+        return hashVersion;
+    }
+
+    public ShardKey withHashVersion(HashVersion version) {
+        return hasHashed() ? new ShardKey(pattern, defaults, fields, version) : this;
+    }
+
+    /** The stored form. A key with a newer hash is wrapped, so that an older router rejects it and does not misroute. */
     public BsonDocument toBson() {
+        return hashVersion == HashVersion.V1 ? describe() : hashVersion.write(new BsonDocument("key", describe()));
+    }
+
+    /** The pattern, or {@code {pattern, defaults}} where there are defaults. */
+    public BsonDocument describe() {
         return defaults.isEmpty() ? pattern : new BsonDocument("pattern", pattern).append("defaults", defaults);
     }
 
@@ -149,7 +169,7 @@ public final class ShardKey {
         for (Field field : fields) {
             defaulted.add(new Field(field.name, field.path, field.hashed, values.get(field.name, BsonNull.VALUE)));
         }
-        return new ShardKey(pattern, values, defaulted);
+        return new ShardKey(pattern, values, defaulted, hashVersion);
     }
 
     /** A document and a field in it cannot both be of the key: no bound could be written down as a document. */
@@ -258,8 +278,8 @@ public final class ShardKey {
         return values;
     }
 
-    private static BsonValue hash(Field field, BsonValue value) {
-        return field.hashed ? new BsonInt64(HashedValue.of(value)) : value;
+    private BsonValue hash(Field field, BsonValue value) {
+        return field.hashed ? new BsonInt64(HashedValue.of(value, hashVersion)) : value;
     }
 
     private BsonValue at(RawDocument document, Field field) {

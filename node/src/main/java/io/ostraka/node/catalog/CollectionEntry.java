@@ -5,8 +5,10 @@ import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
 import io.ostraka.core.check.Check;
+import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
+import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.value.Values;
 import java.nio.ByteBuffer;
@@ -189,6 +191,17 @@ public record CollectionEntry(
         return indexes.stream().filter(index -> index.name().equals(name)).findFirst();
     }
 
+    /** The hash function shared by this collection's hashed shard key and indexes; empty if it has neither. */
+    public Optional<HashVersion> hashVersion() {
+        return ownership
+                .map(Ownership::key)
+                .filter(ShardKey::hasHashed)
+                .map(ShardKey::hashVersion)
+                .or(() -> indexes.stream()
+                        .flatMap(index -> index.definition().hashVersion().stream())
+                        .findFirst());
+    }
+
     public IndexEntry idIndex() {
         return indexes.getFirst();
     }
@@ -214,7 +227,13 @@ public record CollectionEntry(
         List<IndexEntry> next = new ArrayList<>(indexes);
         next.replaceAll(each -> each.ident() == index.ident() ? index : each);
         if (!next.contains(index)) {
-            next.add(index);
+            next.add(
+                    index.definition().isId()
+                                    && next.stream()
+                                            .noneMatch(each -> each.definition().isId())
+                            ? 0
+                            : next.size(),
+                    index);
         }
         return new CollectionEntry(ident, namespace, uuid, options, preImages, next, ownership);
     }

@@ -1,9 +1,9 @@
 package io.ostraka.node.catalog;
 
-import static io.ostraka.core.error.ErrorCode.INCOMPATIBLE_COLLATION_VERSION;
-
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.check.Check;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.key.HashVersion;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
@@ -20,8 +20,11 @@ import org.bson.BsonString;
  * @param definition what it is
  * @param state whether plans may use it
  * @param multikey bit i is set where some document holds, or held, an array on the path of field i
+ * @param keyRules the ICU or Lucene release that generated the keys; empty if they depend on neither
  */
-public record IndexEntry(int ident, IndexDefinition definition, State state, long multikey) {
+public record IndexEntry(int ident, IndexDefinition definition, State state, long multikey, String keyRules) {
+    private static final String REBUILDING = "rebuilding with ";
+
     /** Where a stored text index names the version of its words. */
     private static final String WORDS = "words";
 
@@ -33,6 +36,43 @@ public record IndexEntry(int ident, IndexDefinition definition, State state, lon
 
     public IndexEntry {
         Check.that(ident > 0, "an ident is positive");
+    }
+
+    public IndexEntry(int ident, IndexDefinition definition, State state, long multikey) {
+        this(ident, definition, state, multikey, currentRules(definition));
+    }
+
+    private static String currentRules(IndexDefinition definition) {
+        if (definition.method() instanceof AccessMethod.Text) {
+            return Language.VERSION;
+        }
+        return definition.collation().isSimple() ? "" : Collation.VERSION;
+    }
+
+    /** Whether this process generates the same keys as are stored. Otherwise the index is unusable until it is rebuilt. */
+    public boolean hasCurrentKeys() {
+        return keyRules.isEmpty() || keyRules.equals(currentRules(definition));
+    }
+
+    /** Returns an empty replacement that writers maintain and readers ignore. */
+    public IndexEntry rebuilding(int newIdent) {
+        return new IndexEntry(newIdent, definition, state, 0, REBUILDING + currentRules(definition));
+    }
+
+    /** Throws TemporarilyUnavailable if the index is waiting for a rebuild. */
+    public void checkReadable() {
+        if (!hasCurrentKeys()) {
+            throw ErrorCode.TEMPORARILY_UNAVAILABLE.because(
+                    "Index %s is unavailable until the primary has rebuilt it for a new ICU or Lucene version. Retry later.",
+                    name());
+        }
+    }
+
+    /** Throws unless the stored keys are current or a rebuild has started, so that one index never mixes two releases. */
+    public void checkWritable() {
+        if (!hasCurrentKeys() && !keyRules.equals(REBUILDING + currentRules(definition))) {
+            checkReadable();
+        }
     }
 
     /** The index on {@code _id} that every collection has, in the collection's own order of strings. */
@@ -64,15 +104,15 @@ public record IndexEntry(int ident, IndexDefinition definition, State state, lon
     }
 
     public IndexEntry with(State next) {
-        return new IndexEntry(ident, definition, next, multikey);
+        return new IndexEntry(ident, definition, next, multikey, keyRules);
     }
 
     public IndexEntry with(IndexDefinition next) {
-        return new IndexEntry(ident, next, state, multikey);
+        return new IndexEntry(ident, next, state, multikey, keyRules);
     }
 
     public IndexEntry withMultikey(long more) {
-        return new IndexEntry(ident, definition, state, multikey | more);
+        return new IndexEntry(ident, definition, state, multikey | more, keyRules);
     }
 
     BsonDocument toBson() {
@@ -80,33 +120,24 @@ public record IndexEntry(int ident, IndexDefinition definition, State state, lon
                 .append("spec", definition.toDocument().toBson())
                 .append("ready", BsonBoolean.valueOf(isReady()))
                 .append("multikey", new BsonInt64(multikey));
-        return definition.method() instanceof AccessMethod.Text
-                ? stored.append(WORDS, new BsonString(Language.VERSION))
-                : stored;
+        if (definition.method() instanceof AccessMethod.Text) {
+            stored.put(WORDS, new BsonString(keyRules));
+        } else if (!keyRules.isEmpty()) {
+            stored.getDocument("spec").getDocument("collation").put("version", new BsonString(keyRules));
+        }
+        return definition.hashVersion().orElse(HashVersion.V1).write(stored);
     }
 
-    /** @throws io.ostraka.core.error.CommandException 161 where its keys were made by other rules than this program has */
     static IndexEntry of(BsonDocument stored) {
         BsonDocument spec = stored.getDocument("spec");
-        if (spec.get("collation") instanceof BsonDocument collation) {
-            check(spec, "of ICU", collation.getString("version").getValue(), Collation.VERSION);
-        }
-        if (stored.get(WORDS) instanceof BsonString words) {
-            check(spec, "for words, of Lucene,", words.getValue(), Language.VERSION);
-        }
+        BsonString rules = spec.get("collation") instanceof BsonDocument collation
+                ? collation.getString("version")
+                : stored.getString(WORDS, new BsonString(""));
         return new IndexEntry(
                 (int) stored.getInt64("ident").getValue(),
-                IndexDefinition.parse(RawDocument.of(spec)),
+                IndexDefinition.parse(RawDocument.of(spec)).assignHash(HashVersion.read(stored)),
                 stored.getBoolean("ready").getValue() ? State.READY : State.BUILDING,
-                stored.getInt64("multikey").getValue());
-    }
-
-    private static void check(BsonDocument spec, String rules, String made, String here) {
-        if (!made.equals(here)) {
-            throw INCOMPATIBLE_COLLATION_VERSION.because(
-                    "The keys of the index %s were made by the rules %s %s, and this program has %s: drop the index with the"
-                            + " program that made it, and make it anew with this one",
-                    spec.getString("name").getValue(), rules, made, here);
-        }
+                stored.getInt64("multikey").getValue(),
+                rules.getValue());
     }
 }

@@ -39,7 +39,6 @@ import io.ostraka.node.write.TransactionEnds;
 import io.ostraka.node.write.Transactions;
 import io.ostraka.node.write.Validators;
 import io.ostraka.node.write.WriteParts;
-import io.ostraka.query.collation.Collation;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.SpillSpace;
 import io.ostraka.replication.Leadership;
@@ -107,10 +106,7 @@ public final class Member implements AutoCloseable {
         spill = new FolderSpill(spilled);
         applier = Applier.open(engine, clock, folder.stamp().memberId());
         views = new Views(engine, applier);
-        boolean collated = views.catalog().all().stream()
-                .flatMap(collection -> collection.indexes().stream())
-                .anyMatch(index -> !index.definition().collation().isSimple());
-        folder.stampIcu(collated ? Collation.VERSION : Stamp.NO_ICU);
+
         boolean fresh = applier.applied().index() == 0;
         set = ReplicaSet.open(new ReplicaSet.Parts(
                 settings.setName(),
@@ -150,7 +146,7 @@ public final class Member implements AutoCloseable {
         views.show(new Oplog(() -> oplogBounds.get().bytes()));
         views.show(new FixedCollection("system.replset", 1, new BsonDocument(), this::shownConfig));
         tasks = new LeaderTasks(settings.setName(), set.group(), settings.clock());
-        tasks.add(tasks.supervised("index-builds", leadership -> resumeBuilds(during(leadership))));
+        tasks.add(tasks.supervised("index-builds", leadership -> indexes().resume(during(leadership))));
         tasks.add(tasks.supervised("oplog-trim", leadership -> trimOplog(during(leadership))));
         tasks.add(tasks.supervised(
                 "document-expiry",
@@ -197,15 +193,6 @@ public final class Member implements AutoCloseable {
         }
     }
 
-    private void resumeBuilds(Operation untilClosed) {
-        try {
-            indexes().resume(untilClosed);
-        } catch (CommandException e) {
-            // The next primary goes on with what is left.
-            LOG.info("index builds stopped: {}", e.getMessage());
-        }
-    }
-
     /**
      * From now on asked before the oplog is cut.
      *
@@ -225,7 +212,7 @@ public final class Member implements AutoCloseable {
         DataFolder folder = DataFolder.open(settings.folder(), settings.program(), fresh);
         Engine engine = null;
         try {
-            folder.checkIcu(Collation.VERSION);
+
             engine = folder.openStore(
                     settings.resources(), RaftFolder.group(folder.path()).isPresent());
             return new Member(settings, folder, engine, new HybridClock(settings.clock()));

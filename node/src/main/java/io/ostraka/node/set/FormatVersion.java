@@ -1,16 +1,13 @@
 package io.ostraka.node.set;
 
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.key.KeyString;
-import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.StoredFormat;
 import io.ostraka.storage.Stamp;
 import io.ostraka.wire.command.Operation;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
-import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -23,8 +20,6 @@ public final class FormatVersion {
     /** The field in which a member reports the newest format it supports. Absent means format 1. */
     static final String SUPPORTED_FIELD = "maxFormat";
 
-    private static final BsonString ID = new BsonString("format");
-
     private final ReplicaSet set;
     private volatile boolean newest;
 
@@ -36,14 +31,9 @@ public final class FormatVersion {
         if (newest) {
             return Stamp.FORMAT;
         }
-        try (View view = set.parts().views().open()) {
-            int stored = view.find(ReplicaSet.CONFIG)
-                    .flatMap(entry -> Lookup.byId(view, entry, KeyString.of(ID)))
-                    .map(found -> found.document().toBson().getInt32("version").getValue())
-                    .orElse(Stamp.FIRST_FORMAT);
-            newest = stored == Stamp.FORMAT;
-            return stored;
-        }
+        int stored = StoredFormat.read(set.parts().views());
+        newest = stored == Stamp.FORMAT;
+        return stored;
     }
 
     /** Enables the newest format. Fails with IncompatibleServerVersion unless every member confirms support for it. */
@@ -72,7 +62,7 @@ public final class FormatVersion {
             }
         }
         boolean unused = set.write().run(List.of(ReplicaSet.CONFIG), List.of(), operation, write -> {
-            write.put(ReplicaSet.CONFIG, new BsonDocument("_id", ID).append("version", new BsonInt32(Stamp.FORMAT)));
+            write.put(ReplicaSet.CONFIG, StoredFormat.document(Stamp.FORMAT));
             return true;
         });
         return Optional.empty();

@@ -46,7 +46,7 @@ public final class CollectionSource implements TailedSource {
     public static List<PlannedIndex> indexes(CollectionEntry collection) {
         List<PlannedIndex> ready = new ArrayList<>(collection.indexes().size());
         for (IndexEntry index : collection.indexes()) {
-            if (index.isReady()) {
+            if (index.isReady() && index.hasCurrentKeys()) {
                 ready.add(new PlannedIndex(index.definition(), index.multikey()));
             }
         }

@@ -61,7 +61,8 @@ public final class KeyWalk implements AutoCloseable {
                 .ownership()
                 .map(Ownership::key)
                 .filter(own -> own.withDefaults(new BsonDocument()).equals(named))
-                .orElse(named);
+                .orElseGet(() ->
+                        collection.hashVersion().map(named::withHashVersion).orElse(named));
     }
 
     /** A ready index that begins with the key, without arrays in it. */

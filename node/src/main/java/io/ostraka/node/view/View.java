@@ -120,11 +120,13 @@ public final class View implements AutoCloseable {
 
     /** All entries of an index in key order, of owned documents or not; before the first. */
     public Rows entries(IndexEntry index) {
+        index.checkReadable();
         return new IndexStore(index.ident()).rows(store);
     }
 
     /** To look for records by their keys in an index, owned or not. */
     public KeyLookup lookup(IndexEntry index) {
+        index.checkReadable();
         return new IndexStore(index.ident()).lookup(store);
     }
 

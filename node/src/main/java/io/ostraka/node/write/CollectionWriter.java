@@ -15,6 +15,7 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ListedOptions;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.lock.LockTables;
+import io.ostraka.node.view.StoredFormat;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.wire.command.Operation;
 import java.util.List;
@@ -97,12 +98,17 @@ public final class CollectionWriter {
         UUID uuid = definition.uuid().orElseGet(() -> parts.ids().uuid());
         CollectionEntry entry =
                 CollectionEntry.fresh(term.nextIdent(), term.nextIdent(), namespace, uuid, definition.options());
+        entry = entry.withOwnership(definition.ownership());
         for (IndexDefinition index : definition.indexes()) {
             if (!index.isId()) {
-                entry = entry.withIndex(new IndexEntry(term.nextIdent(), index, IndexEntry.State.READY, 0));
+                entry = entry.withIndex(new IndexEntry(
+                        term.nextIdent(),
+                        StoredFormat.assignHash(parts.views(), entry, index),
+                        IndexEntry.State.READY,
+                        0));
             }
         }
-        entry = entry.withOwnership(definition.ownership());
+
         changes.catalog(new CatalogChange.Create(entry));
         BsonDocument command = new BsonDocument("create", new BsonString(namespace.collection()));
         command.putAll(definition.options());

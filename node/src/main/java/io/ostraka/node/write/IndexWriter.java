@@ -17,7 +17,9 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.lock.IndexKey;
 import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.view.StoredFormat;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.storage.RecordStore;
@@ -134,7 +136,8 @@ public final class IndexWriter {
                     continue;
                 }
                 IndexEntry.State state = empty ? IndexEntry.State.READY : IndexEntry.State.BUILDING;
-                IndexEntry index = new IndexEntry(term.nextIdent(), definition, state, 0);
+                IndexEntry index = new IndexEntry(
+                        term.nextIdent(), StoredFormat.assignHash(parts.views(), entry, definition), state, 0);
                 changes.catalog(new CatalogChange.PutIndex(entry.ident(), index));
                 changes.command(
                         namespace,
@@ -151,15 +154,17 @@ public final class IndexWriter {
         return new Begun(building, others);
     }
 
-    private static CollectionEntry present(Optional<CollectionEntry> existing, Namespace namespace) {
+    static CollectionEntry present(Optional<CollectionEntry> existing, Namespace namespace) {
         CollectionEntry entry = existing.orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns not found: %s", namespace));
         entry.checkIsCollection();
         return entry;
     }
 
     /** Adds an index of a collection without documents. */
-    static void addReady(Term term, CollectionEntry collection, IndexDefinition definition, ChangeList changes) {
-        IndexEntry index = new IndexEntry(term.nextIdent(), definition, IndexEntry.State.READY, 0);
+    static void addReady(
+            Views views, Term term, CollectionEntry collection, IndexDefinition definition, ChangeList changes) {
+        IndexEntry index = new IndexEntry(
+                term.nextIdent(), StoredFormat.assignHash(views, collection, definition), IndexEntry.State.READY, 0);
         changes.catalog(new CatalogChange.PutIndex(collection.ident(), index));
         changes.command(
                 collection.namespace(),
@@ -199,10 +204,11 @@ public final class IndexWriter {
 
     /** Goes on with the builds an earlier leader, or an earlier run, has left. */
     public void resume(Operation operation) {
+        new IndexRebuilder(parts, this).rebuildAll(operation);
         Term term = parts.terms().current();
         for (CollectionEntry entry : parts.views().catalog().all()) {
             for (IndexEntry index : entry.indexes()) {
-                if (!index.isReady()) {
+                if (!index.isReady() && index.hasCurrentKeys()) {
                     try {
                         build(entry.namespace(), index.ident(), operation);
                         finish(entry.namespace(), List.of(index.ident()), operation);
@@ -214,7 +220,7 @@ public final class IndexWriter {
         }
     }
 
-    private void build(Namespace namespace, int ident, Operation operation) {
+    void build(Namespace namespace, int ident, Operation operation) {
         RecordId after = null;
         boolean more = true;
         long done = 0;
@@ -252,7 +258,7 @@ public final class IndexWriter {
         }
     }
 
-    private static IndexEntry find(CollectionEntry entry, int ident) {
+    static IndexEntry find(CollectionEntry entry, int ident) {
         return entry.indexes().stream()
                 .filter(index -> index.ident() == ident)
                 .findFirst()
@@ -303,7 +309,7 @@ public final class IndexWriter {
         try (View view = parts.views().open();
                 UniqueCheck check = new UniqueCheck(view, entry)) {
             keys.forEach((id, found) -> {
-                if (owned.get(id) && index.isUnique()) {
+                if (owned.get(id) && index.isUnique() && index.hasCurrentKeys()) {
                     check.take(id, List.of(found), List.of());
                 }
                 changes.index(entry, id, found);

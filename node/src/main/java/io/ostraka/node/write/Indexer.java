@@ -31,6 +31,7 @@ public final class Indexer {
     List<DocumentKeys> keys(CollectionEntry collection, RawDocument document) {
         List<DocumentKeys> all = new ArrayList<>(collection.indexes().size());
         for (IndexEntry index : collection.indexes()) {
+            index.checkWritable();
             all.add(keys(index, document));
         }
         return all;

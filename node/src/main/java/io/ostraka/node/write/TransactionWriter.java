@@ -410,7 +410,7 @@ final class TransactionWriter {
                     "Cannot create new indexes on existing collection %s in a multi-document transaction.", namespace);
         }
         for (var definition : missing) {
-            IndexWriter.addReady(transaction.term(), collection, definition, transaction.changes());
+            IndexWriter.addReady(parts.views(), transaction.term(), collection, definition, transaction.changes());
         }
         transaction.lay();
         return new IndexWriter.Created(

@@ -1,5 +1,6 @@
 package io.ostraka.query.index;
 
+import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.key.HashedValue;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.KeyStringBuilder;
@@ -42,7 +43,7 @@ public record IndexBounds(List<IndexField> over, List<Intervals> fields, int bou
         for (int i = 0; i < fields.size(); i++) {
             IndexField field = fields.get(i);
             Bounds bounds = FilterBounds.of(filter, field.path(), (multikey >>> i & 1) == 0);
-            intervals.add(field.isHashed() ? hashed(bounds.intervals()) : bounds.intervals());
+            intervals.add(field.isHashed() ? hashed(bounds.intervals(), field.hashVersion()) : bounds.intervals());
         }
         return of(fields, intervals, rangesMax);
     }
@@ -115,12 +116,12 @@ public record IndexBounds(List<IndexField> over, List<Intervals> fields, int bou
         return count;
     }
 
-    private static Intervals hashed(Intervals intervals) {
+    private static Intervals hashed(Intervals intervals, HashVersion version) {
         if (!intervals.isPoints()) {
             return intervals.isNone() ? intervals : Intervals.ALL;
         }
         return Intervals.union(intervals.list().stream()
-                .map(point -> Interval.point(new BsonInt64(HashedValue.of(point.low()))))
+                .map(point -> Interval.point(new BsonInt64(HashedValue.of(point.low(), version))))
                 .toList());
     }
 

@@ -2,6 +2,7 @@ package io.ostraka.query.index;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.Filter;
@@ -72,7 +73,10 @@ public record IndexDefinition(
         boolean placed = method instanceof AccessMethod.Placement(var defaults)
                 ? defaults.toBson().equals(key.defaults())
                 : isComplete() && !hidden && key.defaults().isEmpty();
-        return placed && (collation.isSimple() || isId()) && key.isSupportedBy(keyPattern.toBson());
+        return placed
+                && (!key.hasHashed() || hashVersion().orElse(key.hashVersion()) == key.hashVersion())
+                && (collation.isSimple() || isId())
+                && key.isSupportedBy(keyPattern.toBson());
     }
 
     /** Whether its keys are the values of its fields, so that it orders documents and holds ranges of a shard key. */
@@ -236,5 +240,32 @@ public record IndexDefinition(
                 && expireAfterSeconds.equals(other.expireAfterSeconds)
                 && partialFilter.equals(other.partialFilter)
                 && method.equals(other.method);
+    }
+
+    /** The hash function of the hashed field, once the catalog has assigned one. */
+    public Optional<HashVersion> hashVersion() {
+        return fields.stream().flatMap(field -> field.assignedHash().stream()).findFirst();
+    }
+
+    /** Assigns the hash function of a shard key, if it has a hashed field. */
+    public IndexDefinition assignHash(ShardKey key) {
+        return key.hasHashed() ? assignHash(key.hashVersion()) : this;
+    }
+
+    public IndexDefinition assignHash(HashVersion version) {
+        List<IndexField> assigned =
+                fields.stream().map(field -> field.assignHash(version)).toList();
+        return new IndexDefinition(
+                name,
+                keyPattern,
+                assigned,
+                uniqueness,
+                sparse,
+                hidden,
+                expireAfterSeconds,
+                partialFilter,
+                collation,
+                method,
+                listedOptions);
     }
 }

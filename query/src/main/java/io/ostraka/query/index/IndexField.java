@@ -1,9 +1,15 @@
 package io.ostraka.query.index;
 
+import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.path.FieldPath;
+import java.util.Optional;
 
-/** One field of an index's or a shard key's pattern. */
-public record IndexField(FieldPath path, Kind kind) {
+/** One field of an index's or a shard key's pattern. Equality ignores the hash version, which users do not specify. */
+public record IndexField(FieldPath path, Kind kind, Optional<HashVersion> assignedHash) {
+    public IndexField(FieldPath path, Kind kind) {
+        this(path, kind, Optional.empty());
+    }
+
     /** The last part of the path of a wildcard. */
     static final String WILDCARD = "$**";
 
@@ -49,5 +55,24 @@ public record IndexField(FieldPath path, Kind kind) {
     /** Whether it is about places. */
     public boolean isGeo() {
         return kind == Kind.PLANAR || kind == Kind.SPHERE;
+    }
+
+    public HashVersion hashVersion() {
+        return assignedHash.orElse(HashVersion.V1);
+    }
+
+    /** Assigns the hash function, unless this field is not hashed or already has one. */
+    public IndexField assignHash(HashVersion version) {
+        return isHashed() && assignedHash.isEmpty() ? new IndexField(path, kind, Optional.of(version)) : this;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof IndexField that && path.equals(that.path) && kind == that.kind;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * path.hashCode() + kind.ordinal();
     }
 }

@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.INDEX_FIELD_AMBIGUOUS;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.key.HashedValue;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.KeyStringBuilder;
@@ -235,7 +236,7 @@ public final class IndexKeys {
                 }
                 present |= place.value != null || place.kind == Kind.EMPTY_ARRAY;
                 if (field.isHashed()) {
-                    builder.addLong(hash(place.value, absent[i]), false);
+                    builder.addLong(hash(place.value, absent[i], field.hashVersion()), false);
                 } else if (place.kind == Kind.EMPTY_ARRAY) {
                     builder.addUndefined(field.isDescending());
                 } else if (place.value == null && absent[i] != null) {
@@ -253,11 +254,11 @@ public final class IndexKeys {
         }
     }
 
-    private long hash(RawCursor value, BsonValue absent) {
+    private long hash(RawCursor value, BsonValue absent, HashVersion version) {
         if (value != null) {
-            return HashedValue.of(collation.fold(value));
+            return HashedValue.of(collation.fold(value), version);
         }
-        return absent == null ? HashedValue.MISSING : HashedValue.of(absent);
+        return absent == null ? HashedValue.MISSING : HashedValue.of(absent, version);
     }
 
     private static boolean isArray(Place place) {

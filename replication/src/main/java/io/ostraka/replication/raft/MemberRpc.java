@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -37,6 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MemberRpc implements RaftServerRpc {
     private static final Logger LOG = LoggerFactory.getLogger(MemberRpc.class);
+    private static final long CHECKPOINT_RETRY_NANOS = 250_000_000;
     private static final byte VOTE = 1;
     private static final byte APPEND = 2;
     private static final byte SNAPSHOT = 3;
@@ -152,6 +154,8 @@ final class MemberRpc implements RaftServerRpc {
             if (chunk.getRequestIndex() > 0) {
                 LOG.warn("Sending a checkpoint to member {} failed and will restart: {}", follower, e.getMessage());
             }
+            LockSupport.parkNanos(
+                    CHECKPOINT_RETRY_NANOS); // Ratis would reread and resend the first chunk in a busy loop.
             throw e;
         }
     }

@@ -67,7 +67,8 @@ public final class Targeter {
                 Intervals asked =
                         FilterBounds.of(filter, fields.get(i).path(), true).intervals();
                 if (asked.contains(BsonNull.VALUE)) {
-                    BsonValue place = key.isHashed(i) ? new BsonInt64(HashedValue.of(missing)) : missing;
+                    BsonValue place =
+                            key.isHashed(i) ? new BsonInt64(HashedValue.of(missing, key.hashVersion())) : missing;
                     Intervals placed = bounds.fields().get(i).union(Intervals.of(Interval.point(place)));
                     bounds = bounds.with(i, placed, RANGES_MAX);
                 }
@@ -103,8 +104,9 @@ public final class Targeter {
         List<IndexField> fields = new ArrayList<>();
         for (int i = 0; i < key.size(); i++) {
             fields.add(new IndexField(
-                    FieldPath.of(key.fields().get(i)),
-                    key.isHashed(i) ? IndexField.Kind.HASHED : IndexField.Kind.ASCENDING));
+                            FieldPath.of(key.fields().get(i)),
+                            key.isHashed(i) ? IndexField.Kind.HASHED : IndexField.Kind.ASCENDING)
+                    .assignHash(key.hashVersion()));
         }
         return fields;
     }

@@ -50,4 +50,7 @@ public interface CatalogStore {
 
     /** This process leads: something was decided after this was asked. */
     default void confirm() {}
+
+    /** The data format of the config servers, which every shard supports. */
+    int formatVersion();
 }

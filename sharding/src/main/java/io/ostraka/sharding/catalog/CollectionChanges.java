@@ -362,7 +362,7 @@ public final class CollectionChanges {
                     .change(
                             "refineCollectionShardKey.end",
                             namespace.toString(),
-                            new BsonDocument("newKey", key.toBson())));
+                            new BsonDocument("newKey", key.describe())));
             catalog.store().commit(changes);
             catalog.forget(namespace);
             return null;
@@ -412,7 +412,7 @@ public final class CollectionChanges {
                     .change(
                             form.unsplittable() ? "unshardCollection" : "shardCollection.end",
                             namespace.toString(),
-                            new BsonDocument("shardKey", form.key().toBson())
+                            new BsonDocument("shardKey", form.key().describe())
                                     .append("shard", new BsonString(shard.name()))));
             catalog.store().commit(changes);
             catalog.forget(namespace);

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.catalog;
 
+import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
@@ -52,14 +53,16 @@ public record CollectionRow(
         } else {
             row.put(KEY_DEFAULTS, key.defaults());
         }
-        return row;
+        return key.hashVersion().write(row);
     }
 
     public static CollectionRow of(BsonDocument row) {
         return new CollectionRow(
                 Namespace.parse(row.getString("_id").getValue()),
                 row.getBinary("uuid").asUuid(),
-                ShardKey.parse(row.getDocument("key")).withDefaults(row.getDocument(KEY_DEFAULTS, new BsonDocument())),
+                ShardKey.parse(row.getDocument("key"))
+                        .withDefaults(row.getDocument(KEY_DEFAULTS, new BsonDocument()))
+                        .withHashVersion(HashVersion.read(row)),
                 new Generation(row.getObjectId("lastmodEpoch").getValue(), row.getTimestamp("timestamp")),
                 row);
     }

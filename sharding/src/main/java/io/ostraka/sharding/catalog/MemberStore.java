@@ -143,4 +143,9 @@ public final class MemberStore implements CatalogStore {
         long reading = member.clock().reading().getValue();
         return new BsonTimestamp(lastTick.updateAndGet(last -> Math.max(last + 1, reading)));
     }
+
+    @Override
+    public int formatVersion() {
+        return member.formatVersion();
+    }
 }

@@ -12,10 +12,12 @@ import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.storage.Stamp;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.FeatureCompatibilityRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -247,6 +249,7 @@ final class AddShardCommand implements Command<AddShardCommand.Request> {
             changes.add(new CatalogStore.Change.Put(ClusterCatalog.DATABASES, row.toBson()));
             changes.add(services.catalog().history().of(database, List.of(joining.id)));
         }
+        upgradeFormat(joining, operation);
         List<String> unused = joined(joining, false, operation);
         ShardRow shard = ShardRow.create(
                 joining.id, joining.set, joining.hosts, services.store().tick());
@@ -258,5 +261,25 @@ final class AddShardCommand implements Command<AddShardCommand.Request> {
                         new BsonDocument("name", new BsonString(joining.id.name()))
                                 .append("host", new BsonString(shard.connectionString()))));
         services.store().commit(changes);
+    }
+
+    /** A new shard must support the data format that the cluster has enabled. */
+    private void upgradeFormat(Joining joining, Operation operation) {
+        try {
+            if (services.store().formatVersion() > Stamp.FIRST_FORMAT) {
+                BsonDocument unused = services.direct()
+                        .call(
+                                joining.primary,
+                                "admin",
+                                new BsonDocument(FeatureCompatibilityRequest.INTERNAL_NAME, new BsonInt32(1)),
+                                operation.deadline());
+            }
+        } catch (CommandException e) {
+            throw e.code() == ErrorCode.COMMAND_NOT_FOUND
+                    ? ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
+                            "Cannot add shard '%s': it runs an older release than the cluster. Upgrade it first.",
+                            joining.set)
+                    : e;
+        }
     }
 }

@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.ddl.RefineShardKey;
@@ -14,6 +15,7 @@ import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.request.CollectionUuid;
+import java.util.Optional;
 import org.bson.BsonDocument;
 
 /**
@@ -60,14 +62,22 @@ final class RefineCommand implements Command<RefineCommand.Request> {
                     "refineCollectionShardKey shard key %s must extend the present one %s: the same fields first, in the same order",
                     request.key, row.key());
         }
-        ShardKey longer = request.key.withDefaults(row.key().defaults());
+        ShardKey longer = request.key
+                .withDefaults(row.key().defaults())
+                .withHashVersion(row.key().hashVersion());
+        Optional<ShardId> owner = services.catalog()
+                .table(request.namespace)
+                .flatMap(table -> table.shards().stream().findFirst());
+        if (!row.key().hasHashed() && owner.isPresent()) {
+            longer = HashSelection.inPlace(services, request.namespace, longer, owner.get(), operation);
+        }
         if (row.key().equals(longer)) {
             return RawDocument.EMPTY;
         }
         services.log(
                 "refineCollectionShardKey.start",
                 request.namespace.toString(),
-                new BsonDocument("oldKey", row.key().toBson()).append("newKey", longer.toBson()));
+                new BsonDocument("oldKey", row.key().describe()).append("newKey", longer.describe()));
         return RawDocument.of(services.driver()
                 .run(
                         new RefineShardKey(new RefineShardKey.Request(

@@ -138,7 +138,8 @@ final class ReshardCommands {
             return new BsonDocument();
         }
         // The present key may have defaults, which another one does not take over.
-        ReshardChunks.Wanted wanted = sameKey ? request.wanted.by(row.key()) : request.wanted;
+        ReshardChunks.Wanted wanted =
+                request.wanted.by(sameKey ? row.key() : HashSelection.forCopy(services, request.wanted.key()));
         return reshard(row, wanted, request.simpleCollation, request.body, operation);
     }
 

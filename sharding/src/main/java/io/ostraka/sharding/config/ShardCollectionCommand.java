@@ -193,7 +193,7 @@ final class ShardCollectionCommand implements Command<ShardCollectionCommand.Req
         }
         ShardCollection coordinator = new ShardCollection(new ShardCollection.Request(
                 request.namespace,
-                request.key,
+                HashSelection.inPlace(services, request.namespace, request.key, database.primary(), operation),
                 request.unique,
                 request.implicitlyCreateIndex,
                 request.enforceUniquenessCheck,
@@ -253,11 +253,12 @@ final class ShardCollectionCommand implements Command<ShardCollectionCommand.Req
                 .shards()
                 .iterator()
                 .next();
+        ShardKey key = HashSelection.inPlace(services, request.namespace, request.key, owner, operation);
         BsonDocument unusedChecked = services.shards()
                 .call(
                         owner,
                         new BsonDocument("_shardsvrCheckKeyIndex", new BsonString(request.namespace.toString()))
-                                .append("key", request.key.toBson())
+                                .append("key", key.toBson())
                                 .append("unique", BsonBoolean.valueOf(request.unique))
                                 .append("enforceUniquenessCheck", BsonBoolean.valueOf(request.enforceUniquenessCheck)),
                         operation.deadline());
@@ -266,7 +267,7 @@ final class ShardCollectionCommand implements Command<ShardCollectionCommand.Req
                 .makeWhole(
                         request.namespace,
                         row.uuid(),
-                        new CollectionRow.Form(request.key, request.unique, false),
+                        new CollectionRow.Form(key, request.unique, false),
                         new Generation(
                                 services.ids().objectId(), services.store().tick()),
                         owner);

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.consistency;
 
+import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import java.util.ArrayList;
@@ -70,8 +71,9 @@ public final class MetadataCheck {
     }
 
     private void collection(BsonDocument row) {
-        ShardKey key =
-                ShardKey.of(row.getDocument("key")).withDefaults(row.getDocument("keyDefaults", new BsonDocument()));
+        ShardKey key = ShardKey.of(row.getDocument("key"))
+                .withDefaults(row.getDocument("keyDefaults", new BsonDocument()))
+                .withHashVersion(HashVersion.read(row));
         UUID uuid = row.getBinary("uuid").asUuid();
         List<BsonDocument> chunks = found.chunks.getOrDefault(uuid, List.of());
         if (found.primary.isEmpty()) {

@@ -317,7 +317,7 @@ public final class ShardCollection implements Coordinator {
     }
 
     private BsonDocument details() {
-        return new BsonDocument("shardKey", request.key.toBson())
+        return new BsonDocument("shardKey", request.key.describe())
                 .append("numChunks", new BsonInt32(parts().size()))
                 .append("primary", new BsonString(primary().name()));
     }

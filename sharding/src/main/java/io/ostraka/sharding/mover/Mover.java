@@ -151,7 +151,8 @@ public final class Mover implements AutoCloseable {
     private static ReceiveRequest receiveRequest(Fields fields) {
         List<IndexDefinition> indexes = new ArrayList<>();
         for (BsonValue index : fields.array("indexes")) {
-            indexes.add(IndexDefinition.parse(RawDocument.of(index.asDocument())));
+            indexes.add(IndexDefinition.parse(RawDocument.of(index.asDocument()))
+                    .assignHash(ShardKey.of(fields.requiredDocument("key").toBson())));
         }
         return new ReceiveRequest(
                 plan(fields),

@@ -150,7 +150,8 @@ public final class Resharder implements AutoCloseable {
         }
         List<IndexDefinition> indexes = new ArrayList<>();
         for (BsonValue index : fields.array("indexes")) {
-            indexes.add(IndexDefinition.parse(RawDocument.of(index.asDocument())));
+            indexes.add(IndexDefinition.parse(RawDocument.of(index.asDocument()))
+                    .assignHash(plan(fields).key()));
         }
         return new ReshardReceipt.Request(
                 plan(fields),

@@ -214,16 +214,18 @@ public final class PlacementCommands {
     }
 
     private static CreateRequest create(Fields fields) {
+        Optional<ShardKey> key = fields.document("key").map(stored -> ShardKey.of(stored.toBson()));
         List<IndexDefinition> indexes = new ArrayList<>();
         for (BsonValue index : fields.array("indexes")) {
-            indexes.add(IndexDefinition.parse(RawDocument.of(index.asDocument())));
+            IndexDefinition definition = IndexDefinition.parse(RawDocument.of(index.asDocument()));
+            indexes.add(key.map(definition::assignHash).orElse(definition));
         }
         return new CreateRequest(
                 Namespace.parse(fields.ownString()),
                 fields.requiredValue("uuid").asBinary().asUuid(),
                 fields.requiredDocument("options").toBson(),
                 indexes,
-                fields.document("key").map(key -> ShardKey.of(key.toBson())));
+                key);
     }
 
     private static NamedRequest named(Fields fields) {

@@ -148,7 +148,7 @@ public record SupportingIndex(
         }
         BsonDocument spec = new BsonDocument("key", key.pattern()).append("name", new BsonString(name.toString()));
         spec.putAll(options);
-        return IndexDefinition.parse(RawDocument.of(spec));
+        return IndexDefinition.parse(RawDocument.of(spec)).assignHash(key);
     }
 
     /** Fails with the reason why an existing index on the shard key fields cannot serve as the shard key index. */

@@ -3,6 +3,7 @@ package io.ostraka.sharding.shard;
 import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
+import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.PlacementVersion;
@@ -59,6 +60,7 @@ public final class VersionCommands {
 
     public List<Command<?>> all() {
         return List.of(
+                new Small("_shardsvrHashVersion", Needs.internal(Needs.Kind.READ), this::hashVersion),
                 new Small("getShardVersion", Needs.admin("getShardVersion", Needs.Kind.READ), this::ofCollection),
                 new Small("getDatabaseVersion", Needs.admin("getDatabaseVersion", Needs.Kind.READ), this::ofDatabase),
                 new Small("checkShardingIndex", Needs.admin("find", Needs.Kind.READ), this::checkIndex));
@@ -151,7 +153,9 @@ public final class VersionCommands {
     }
 
     private BsonDocument checkIndex(Fields fields, Operation operation) {
-        ShardKey key = ShardKey.parse(fields.requiredDocument("keyPattern"));
+        ShardKey key = ShardKey.parse(fields.requiredDocument("keyPattern"))
+                .withHashVersion(
+                        collection(fields).flatMap(CollectionEntry::hashVersion).orElse(HashVersion.V1));
         CollectionEntry entry = collection(fields)
                 .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Collection '%s' is not here", fields.own()));
         if (KeyIndex.of(entry, key).isEmpty()) {
@@ -160,5 +164,12 @@ public final class VersionCommands {
                     entry.namespace(), key);
         }
         return new BsonDocument();
+    }
+
+    private BsonDocument hashVersion(Fields fields, Operation operation) {
+        return collection(fields)
+                .flatMap(CollectionEntry::hashVersion)
+                .map(version -> version.write(new BsonDocument("inUse", BsonBoolean.TRUE)))
+                .orElseGet(BsonDocument::new);
     }
 }

@@ -1,6 +1,7 @@
 package io.ostraka.sharding.catalog;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.storage.Stamp;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,5 +51,10 @@ public final class MemoryStore implements CatalogStore {
     @Override
     public synchronized BsonTimestamp tick() {
         return new BsonTimestamp(100, ++time);
+    }
+
+    @Override
+    public int formatVersion() {
+        return Stamp.FORMAT;
     }
 }

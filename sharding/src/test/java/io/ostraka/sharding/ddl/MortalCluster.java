@@ -123,6 +123,11 @@ final class MortalCluster {
     }
 
     private record MortalStore(Leader leader, MemoryStore inner) implements CatalogStore {
+        @Override
+        public int formatVersion() {
+            return inner.formatVersion();
+        }
+
         MortalStore(Leader leader) {
             this(leader, leader.shared());
         }

@@ -8,6 +8,8 @@ import static io.ostraka.core.error.ErrorCode.RESOURCE_EXHAUSTED;
 import static io.ostraka.core.error.ErrorCode.UNAUTHORIZED;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.wire.command.Operation;
@@ -72,7 +74,7 @@ public final class CursorRegistry implements AutoCloseable {
             Operation operation) {
         boolean keep = false;
         try {
-            boolean ended = cursor.fill(batch, operation);
+            boolean ended = cursor.fill(batch.chargedTo(operation, single), operation);
             if (ended || single) {
                 return batch.finish(0);
             }
@@ -91,6 +93,7 @@ public final class CursorRegistry implements AutoCloseable {
             throw RESOURCE_EXHAUSTED.because(
                     "%d cursors are open, which is the limit; read them to their end or close them", open.size());
         }
+        entry.reserveBuffers();
         while (true) {
             long id = ids.random() & Long.MAX_VALUE;
             if (id != 0 && open.putIfAbsent(id, entry) == null) {
@@ -115,14 +118,18 @@ public final class CursorRegistry implements AutoCloseable {
         entry.take(id, operation);
         boolean ended = true;
         try {
-            BatchReply batch = BatchReply.next(namespace, maxDocuments);
-            ended = entry.cursor.fill(batch, operation);
+            BatchReply batch = BatchReply.next(namespace, maxDocuments).chargedTo(operation, false);
+            boolean exhausted = entry.cursor.fill(batch, operation);
+            if (!exhausted) {
+                entry.reserveBuffers();
+            }
+            ended = exhausted;
             return batch.finish(ended ? 0 : id);
         } finally {
             entry.usedAt = clock.nanos();
             if (entry.giveBack(ended)) {
                 open.remove(id, entry);
-                entry.cursor.close();
+                entry.close();
             }
         }
     }
@@ -134,7 +141,7 @@ public final class CursorRegistry implements AutoCloseable {
             return false;
         }
         if (entry.end()) {
-            entry.cursor.close();
+            entry.close();
         }
         return true;
     }
@@ -204,6 +211,7 @@ public final class CursorRegistry implements AutoCloseable {
         private volatile long usedAt;
         private volatile Operation user;
         private boolean ended;
+        private final MemoryBudget.Reservation memory = MemoryBudget.HEAP.open(MemoryBudget.Use.RETAINED);
 
         Entry(OpenCursor cursor, String namespace, Operation opener, boolean noTimeout) {
             this.cursor = cursor;
@@ -212,6 +220,20 @@ public final class CursorRegistry implements AutoCloseable {
             this.transaction = opener.isInTransaction() ? opener.options().txnNumber() : OptionalLong.empty();
             this.opened = opener.request();
             this.noTimeout = noTimeout;
+        }
+
+        /** Charges what the cursor holds between requests. Idle cursors may stay for minutes, so this does not wait. */
+        void reserveBuffers() {
+            long bytes = Math.max(0, opened.size() + cursor.bufferedBytes() - RequestMemory.EXEMPT_BYTES);
+            memory.shrinkTo(bytes);
+            if (!memory.growTo(bytes, Clock.SYSTEM, 0, () -> {})) {
+                throw RequestMemory.exhausted("keep a cursor", bytes);
+            }
+        }
+
+        void close() {
+            memory.close();
+            cursor.close();
         }
 
         boolean isOf(long number) {

@@ -1,0 +1,209 @@
+package io.ostraka.acceptance.recovery;
+
+import static io.ostraka.acceptance.recovery.ReplicaSets.awaitPrimary;
+import static io.ostraka.acceptance.recovery.ReplicaSets.data;
+import static io.ostraka.acceptance.recovery.ReplicaSets.hasHash;
+import static io.ostraka.acceptance.recovery.ReplicaSets.hash;
+import static io.ostraka.acceptance.recovery.ReplicaSets.initiate;
+import static io.ostraka.acceptance.recovery.ReplicaSets.reconfigure;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.CuttingProxy;
+import io.ostraka.acceptance.support.InProcess;
+import io.ostraka.core.file.Directories;
+import io.ostraka.node.write.OplogTrim;
+import io.ostraka.server.process.MemberProcess;
+import io.ostraka.sharding.config.Balancer;
+import io.ostraka.storage.StorageLimits;
+import io.ostraka.storage.StorageResources;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Kills a member before each durable step of an operation. After a restart, all members hold all acknowledged writes. */
+class CrashPointsTest {
+    enum Scenario {
+        CHECKPOINT_AND_TRUNCATION,
+        CHECKPOINT_INSTALLATION,
+        INITIAL_SYNC,
+        GROWTH,
+        INDEX_BUILD
+    }
+
+    @TempDir
+    Path root;
+
+    private final StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
+    private final List<Integer> acknowledged = new ArrayList<>();
+    private final List<CuttingProxy> proxies = new ArrayList<>();
+    private int nextId;
+
+    @AfterEach
+    void close() {
+        proxies.forEach(CuttingProxy::close);
+        resources.close();
+    }
+
+    @Test
+    void aCheckpointThatWasPublishedButNotLoadedIsRestoredAtStartup() throws Exception {
+        assertThat(run(Scenario.CHECKPOINT_INSTALLATION, step -> step.contains("afterPublish")))
+                .isPresent();
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource
+    void everyDurableStepSurvivesACrash(Scenario scenario) throws Exception {
+        assumeTrue(scenario.name().matches(System.getProperty("crash.scenario", ".*")));
+        Set<String> covered = ConcurrentHashMap.newKeySet();
+        for (var step = run(scenario, covered::add); step.isPresent(); step = run(scenario, covered::add)) {
+            System.out.println(scenario + " recovered from " + step.get());
+        }
+        assertThat(covered).hasSizeGreaterThan(3);
+    }
+
+    private Optional<String> run(Scenario scenario, Predicate<String> crashesAt) throws Exception {
+        Path directory = root.resolve("run");
+        Directories.delete(directory);
+        acknowledged.clear();
+        try (MemberProcess first = member(directory.resolve("first"), true);
+                MemberProcess second = member(directory.resolve("second"), true);
+                MongoClient peer = MongoClients.create("mongodb://" + first.address() + "/?directConnection=true");
+                Mongod victim = new Mongod(directory.resolve("victim"), "--replSet", "rs", "--oplogSize", "4")) {
+            if (scenario == Scenario.GROWTH) {
+                member(directory.resolve("victim"), false).close();
+            }
+            victim.startWithDebugger();
+            Runnable operation = prepare(scenario, victim, peer, first.address(), second.address());
+            CrashInjector injector = new CrashInjector(victim, crashesAt);
+            try (injector) {
+                CompletableFuture<Void> done = CompletableFuture.runAsync(operation, Thread::startVirtualThread);
+                Awaiting.await(() -> done.isDone() || injector.crashedAt().isPresent());
+                if (injector.crashedAt().isEmpty()) {
+                    done.join();
+                }
+            }
+            try {
+                victim.kill();
+                victim.start();
+                verify(scenario, victim, peer, first.address());
+            } catch (RuntimeException | AssertionError e) {
+                throw new AssertionError(
+                        "After a crash at " + injector.crashedAt() + "\n"
+                                + victim.process().output(),
+                        e);
+            }
+            return injector.crashedAt();
+        }
+    }
+
+    /** Sets up a scenario and returns the operation to interrupt. */
+    private Runnable prepare(Scenario scenario, Mongod victim, MongoClient peer, String first, String second) {
+        MongoClient client = victim.client();
+        return switch (scenario) {
+            case CHECKPOINT_AND_TRUNCATION -> {
+                initiate(client, victim.address(), first);
+                yield () -> insert(client, 28, 500_000);
+            }
+            case INDEX_BUILD -> {
+                initiate(client, victim.address(), first);
+                insert(client, 6, 600_000);
+                yield () -> data(client).createIndex(new Document("n", 1));
+            }
+            case GROWTH -> {
+                insert(client, 20, 100);
+                yield () -> reconfigure(client, 2, victim.address(), first);
+            }
+            case INITIAL_SYNC -> {
+                initiate(peer, first, second);
+                insert(peer, 28, 500_000);
+                yield () -> {
+                    reconfigure(peer, 2, first, second, victim.address());
+                    awaitCopy(peer, victim);
+                };
+            }
+            case CHECKPOINT_INSTALLATION -> {
+                CuttingProxy proxy = new CuttingProxy();
+                proxies.add(proxy);
+                proxy.lead(victim.port());
+                initiate(peer, first, second, proxy.address());
+                insert(peer, 3, 100);
+                awaitCopy(peer, victim);
+                victim.kill();
+                insert(peer, 40, 500_000);
+                proxy.lead(ChildProcess.freePorts(1));
+                victim.startWithDebugger();
+                yield () -> {
+                    proxy.lead(victim.port());
+                    awaitCopy(peer, victim);
+                };
+            }
+        };
+    }
+
+    private void verify(Scenario scenario, Mongod victim, MongoClient peer, String peerAddress) {
+        MongoClient primary = scenario == Scenario.INITIAL_SYNC || scenario == Scenario.CHECKPOINT_INSTALLATION
+                ? peer
+                : victim.client();
+        awaitPrimary(primary);
+        if (scenario == Scenario.GROWTH) {
+            reconfigure(primary, 10, victim.address(), peerAddress);
+        }
+        if (scenario == Scenario.INDEX_BUILD) {
+            data(primary).createIndex(new Document("n", 1));
+        }
+        insert(primary, 1, 1);
+        String expected = hash(primary);
+        for (MongoClient member : List.of(peer, victim.client())) {
+            Awaiting.await(() -> hasHash(member, expected));
+            assertThat(data(member).distinct("_id", Integer.class).into(new ArrayList<>()))
+                    .containsAll(acknowledged);
+            assertThat(member.getDatabase("d").runCommand(new Document("validate", "c")))
+                    .containsEntry("valid", true);
+        }
+    }
+
+    private static void awaitCopy(MongoClient primary, Mongod member) {
+        String expected = hash(primary);
+        Awaiting.await(() -> hasHash(member.client(), expected));
+    }
+
+    private synchronized void insert(MongoClient client, int count, int bytes) {
+        for (int i = 0; i < count; i++) {
+            int id = nextId++;
+            data(client).insertOne(new Document("_id", id).append("n", id).append("padding", new byte[bytes]));
+            acknowledged.add(id);
+        }
+    }
+
+    private MemberProcess member(Path directory, boolean waits) {
+        return MemberProcess.start(
+                InProcess.settings(0, Optional.empty()),
+                new MemberProcess.Settings(
+                        MemberProcess.Kind.ALONE,
+                        directory,
+                        "rs",
+                        waits,
+                        resources,
+                        OplogTrim.Limits.ofMegabytes(4),
+                        0,
+                        Balancer.Limits.DEFAULT));
+    }
+}

@@ -1,0 +1,248 @@
+package io.ostraka.acceptance.recovery;
+
+import static io.ostraka.acceptance.recovery.ReplicaSets.data;
+import static io.ostraka.acceptance.recovery.ReplicaSets.initiate;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mongodb.MongoException;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoDatabase;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.InProcess;
+import io.ostraka.core.file.Directories;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Clock;
+import io.ostraka.node.command.Validation;
+import io.ostraka.node.member.Member;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.OplogTrim;
+import io.ostraka.server.embedded.ClusterSettings;
+import io.ostraka.server.embedded.EmbeddedCluster;
+import io.ostraka.server.process.MemberProcess;
+import io.ostraka.sharding.config.Balancer;
+import io.ostraka.storage.StorageLimits;
+import io.ostraka.storage.StorageResources;
+import io.ostraka.wire.command.Deadline;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Damages each file of a member in turn. The member either starts with all its data or names the file. */
+class DamagedDirectoryTest {
+    private static final int DOCUMENTS = 60;
+    private static final Namespace NAMESPACE = new Namespace("d", "c");
+
+    @TempDir
+    Path root;
+
+    private final StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
+
+    @AfterEach
+    void close() {
+        resources.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void damageIsRepairedOrNamed(boolean raft) throws IOException {
+        Path image = crashImage(raft);
+        List<Path> files = files(image).stream()
+                .filter(file -> image.resolve(file).toFile().length() > 0)
+                .toList();
+        assertThat(files).hasSizeGreaterThan(8);
+        for (Path file : files) {
+            Path copy = copy(image, "damaged");
+            byte[] bytes = Files.readAllBytes(copy.resolve(file));
+            bytes[usedLength(bytes) * 3 / 10] ^= 0x10;
+            Files.write(copy.resolve(file), bytes);
+            assertWholeOrNamed(copy, file.getFileName().toString());
+            Files.delete(copy(image, "damaged").resolve(file));
+            assertWholeOrNamed(copy, file.getFileName().toString().replaceAll("^\\d+|\\d+$", ""));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTornFinalRecordIsDiscarded(boolean raft) throws IOException {
+        Path image = crashImage(raft);
+        Path log = image.resolve(files(image).stream()
+                .filter(file -> file.toString().matches(raft ? ".*log_inprogress.*" : "db.*\\.log"))
+                .toList()
+                .getLast());
+        byte[] bytes = Files.readAllBytes(log);
+        try (FileChannel file = FileChannel.open(log, StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.wrap(bytes, raft ? 8 : 0, 20), raft ? usedLength(bytes) : bytes.length);
+        }
+        assertThat(count(image)).isEqualTo(DOCUMENTS);
+    }
+
+    @Test
+    void aLostStoreIsRebuiltFromTheRaftLogOrReported() throws IOException {
+        Path image = crashImage(true);
+        Directories.delete(image.resolve("db"));
+        assertThat(count(image)).isEqualTo(DOCUMENTS);
+        Directories.delete(image.resolve("db"));
+        Directories.delete(image.resolve("raft"));
+        assertThatThrownBy(() -> count(image)).hasMessageContaining("CURRENT is missing");
+    }
+
+    @Test
+    void aProcessExitsWhenItsStoreFails() throws IOException {
+        Path image = crashImage(false);
+        damageTables(image);
+        try (Mongod mongod = new Mongod(image, "--setParameter", "startupVerificationMegabytes=0").start()) {
+            MongoDatabase database = mongod.client().getDatabase("d");
+            assertThat(database.runCommand(new Document("validate", "c"))).containsEntry("valid", false);
+            assertThatThrownBy(() -> database.runCommand(new Document("compact", "c")))
+                    .isInstanceOf(MongoException.class);
+            assertThat(mongod.process().await()).isEqualTo(14);
+            assertThat(mongod.process().output()).contains(".sst");
+        }
+    }
+
+    @Test
+    void anEmbeddedMemberClosesAndReportsItsFailure() throws IOException {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(1));
+                MongoClient router = MongoClients.create(cluster.connectionString());
+                MongoClient shard = MongoClients.create(cluster.shardConnectionString(0))) {
+            insert(router);
+            damageTables(cluster.folder().resolve("shard0"));
+            assertThatThrownBy(() -> shard.getDatabase("d").runCommand(new Document("compact", "c")))
+                    .isInstanceOf(MongoException.class);
+            Awaiting.await(() -> !cluster.failures().isEmpty());
+            assertThat(cluster.failures().values().iterator().next()).hasMessageContaining(".sst");
+        }
+    }
+
+    @Test
+    void aNewVolumeStartsAndShutdownStopsIt() throws IOException {
+        Files.createDirectories(root.resolve("lost+found"));
+        try (Mongod mongod = new Mongod(root).start()) {
+            Awaiting.await(() -> root.resolve("ostraka.pid").toFile().length() > 0);
+            assertThat(ChildProcess.launch(_ -> false, "mongod", "--dbpath", root.toString(), "--shutdown")
+                            .await())
+                    .isZero();
+            assertThat(mongod.process().await()).isZero();
+        }
+    }
+
+    private static void damageTables(Path member) throws IOException {
+        for (Path table : Directories.list(member.resolve("db"), ".*\\.sst")) {
+            try (FileChannel file = FileChannel.open(table, StandardOpenOption.WRITE)) {
+                if (file.size() > 100_000) {
+                    file.write(ByteBuffer.allocate(8), file.size() / 2);
+                }
+            }
+        }
+    }
+
+    private void assertWholeOrNamed(Path directory, String name) {
+        try {
+            assertThat(count(directory)).as(name).isEqualTo(DOCUMENTS);
+        } catch (RuntimeException refused) {
+            assertThat(refused).hasMessageContaining(name);
+        }
+    }
+
+    private long count(Path directory) {
+        try (MemberProcess process = start(directory, true)) {
+            Member member = process.member();
+            Awaiting.await(member::isLeader);
+            try (View view = member.view()) {
+                Validation validation = new Validation(
+                                view,
+                                view.catalog().get(NAMESPACE),
+                                member.parts().indexer(),
+                                member.internal("validate", Deadline.never(Clock.SYSTEM)))
+                        .run();
+                assertThat(validation.errors()).isEmpty();
+                return validation.records();
+            }
+        }
+    }
+
+    /** Copies the directory of an idle member, with half of its documents in tables and half in its log. */
+    private Path crashImage(boolean raft) throws IOException {
+        try (MemberProcess member = start(root.resolve("live"), raft);
+                MongoClient client = MongoClients.create("mongodb://" + member.address() + "/?directConnection=true")) {
+            if (raft) {
+                initiate(client, member.address());
+            }
+            insert(client);
+            member.member().engine().keepFiles(true);
+            return copy(root.resolve("live"), "image");
+        }
+    }
+
+    private static void insert(MongoClient client) {
+        Random random = new Random(1);
+        for (int i = 0; i < DOCUMENTS; i++) {
+            byte[] padding = new byte[5_000];
+            random.nextBytes(padding);
+            data(client).insertOne(new Document("_id", i).append("padding", padding));
+            if (i == DOCUMENTS / 2) {
+                new Admin(client).run("{fsync: 1, lock: true}");
+                new Admin(client).run("{fsyncUnlock: 1}");
+            }
+        }
+        data(client).updateOne(new Document("_id", 0), Document.parse("{$set: {overlapsFirstTable: true}}"));
+    }
+
+    private MemberProcess start(Path directory, boolean waits) {
+        return MemberProcess.start(
+                InProcess.settings(0, Optional.empty()),
+                new MemberProcess.Settings(
+                        MemberProcess.Kind.ALONE,
+                        directory,
+                        "rs",
+                        waits,
+                        resources,
+                        OplogTrim.Limits.DEFAULT,
+                        0,
+                        Balancer.Limits.DEFAULT));
+    }
+
+    private Path copy(Path source, String name) throws IOException {
+        Path target = root.resolve(name);
+        Directories.delete(target);
+        for (Path file : files(source)) {
+            Files.createDirectories(target.resolve(file).getParent());
+            Files.copy(source.resolve(file), target.resolve(file));
+        }
+        return target;
+    }
+
+    private static List<Path> files(Path directory) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
+            return all.filter(Files::isRegularFile)
+                    .map(directory::relativize)
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private static int usedLength(byte[] bytes) {
+        int length = bytes.length;
+        while (length > 0 && bytes[length - 1] == 0) {
+            length--;
+        }
+        return length;
+    }
+}

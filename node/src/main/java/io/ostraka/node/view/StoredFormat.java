@@ -1,0 +1,38 @@
+package io.ostraka.node.view;
+
+import io.ostraka.core.key.HashVersion;
+import io.ostraka.core.key.KeyString;
+import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.storage.Stamp;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+
+/** The document in which a replica set records its data format version. */
+@NullMarked
+public final class StoredFormat {
+    private static final BsonString ID = new BsonString("format");
+
+    private StoredFormat() {}
+
+    public static int read(Views views) {
+        try (View view = views.open()) {
+            return view.find(Catalog.SET_CONFIG)
+                    .flatMap(entry -> Lookup.byId(view, entry, KeyString.of(ID)))
+                    .map(found -> found.document().toBson().getInt32("version").getValue())
+                    .orElse(Stamp.FIRST_FORMAT);
+        }
+    }
+
+    public static BsonDocument document(int version) {
+        return new BsonDocument("_id", ID).append("version", new BsonInt32(version));
+    }
+
+    /** Assigns a new index the hash function that its collection already uses, or else the newest enabled one. */
+    public static IndexDefinition assignHash(Views views, CollectionEntry collection, IndexDefinition index) {
+        return index.assignHash(collection.hashVersion().orElseGet(() -> HashVersion.forFormat(read(views))));
+    }
+}
