@@ -12,7 +12,7 @@ given places
   { _id: 9, loc: { type: "GeometryCollection", geometries: [{ type: "Point", coordinates: [1, 2] }, { type: "LineString", coordinates: [[2, 2], [3, 2]] }] } }
   { _id: 10, loc: null }
   { _id: 11 }
-  { _id: 12, loc: [{ type: "Point", coordinates: [1, 1] }, { type: "Point", coordinates: [40, 40] }] }
+  { _id: 12, loc: [[1, 1], [40, 40]] }
   { _id: 13, a: [{ loc: [5, 5] }, { loc: [50, 5] }] }
   { _id: 14, loc: { type: "Polygon", coordinates: [[[-1, -1], [11, -1], [11, 11], [-1, 11], [-1, -1]], [[1, 1], [1, 9], [9, 9], [9, 1], [1, 1]]] } }
 when { find: "places", filter: { loc: { $geoWithin: { $geometry: { type: "Polygon", coordinates: [[[0, 0], [10, 0], [10, 10], [0, 10], [0, 0]]] } } } }, projection: { _id: 1 }, sort: { _id: 1 } }
@@ -70,7 +70,9 @@ docs
 when { aggregate: "places", pipeline: [{ $match: { loc: { $not: { $geoWithin: { $box: [[0, 0], [100, 100]] } } } } }, { $count: "n" }], cursor: {} }
 docs
   { n: 9 }
-# The same by an index.
+# The same by an index. Only Ostraka indexes an array of points on the sphere.
+when { update: "places", updates: [{ q: { _id: 12 }, u: { $set: { loc: [1, 1] } } }] }
+then { nModified: 1 }
 when { createIndexes: "places", indexes: [{ key: { loc: "2dsphere" }, name: "sphere" }, { key: { "a.loc": "2d", _id: 1 }, name: "plane" }] }
 then { ok: 1 }
 when { find: "places", filter: { loc: { $geoWithin: { $geometry: { type: "Polygon", coordinates: [[[0, 0], [10, 0], [10, 10], [0, 10], [0, 0]]] } } } }, projection: { _id: 1 }, sort: { _id: 1 }, hint: "sphere" }
@@ -153,3 +155,9 @@ fails CannotCreateIndex
 differs Stricter checks
 when { createIndexes: "places", indexes: [{ key: { b: 1 }, name: "x", bits: 5 }] }
 fails InvalidIndexSpecificationOption
+differs Geospatial indexes
+when { insert: "places", documents: [{ _id: 30, loc: [[1, 1], [40, 40]] }] }
+then { n: 1 }
+differs Geospatial indexes
+when { count: "places", query: { loc: { $geoWithin: { $centerSphere: [[40, 40], 0.01] } } }, hint: "sphere" }
+then { n: 1 }

@@ -57,6 +57,9 @@ final class Conditions {
             case 2 -> input.withSetup(index("{'a.a': 1, _id: 1}"), index("{'a.b': 1}"), index("{b: 1}, sparse: true"));
             case 3 -> input.withSetup(index("{'$**': 1}"));
             case 4 -> input.shardedBy("{_id: 'hashed'}");
+            case 5 ->
+                input.withSetup(
+                        index("{'a.a': 1, 'a.b': -1}"), index("{b: 1}, partialFilterExpression: {b: {$gt: 1}}"));
             default -> input;
         };
     }

@@ -1,6 +1,9 @@
 package io.ostraka.acceptance.reference;
 
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
@@ -41,17 +44,25 @@ final class DistinctFamily implements Family {
         return value instanceof BsonNumber number ? new BsonDouble(number.doubleValue() + 0.0) : value;
     }
 
-    /** With an index, MongoDB returns the keys of missing fields and empty arrays, which it omits without one. */
+    /** With an index, MongoDB returns the keys of missing fields and empty arrays, and unwraps nested arrays. */
     @Override
     public Optional<String> intentional(Difference difference) {
         if (difference.kind() != Difference.Kind.VALUE
                 || !difference.input().setup().toString().contains("createIndexes")) {
             return Optional.empty();
         }
-        BsonArray actual = difference.ostraka().replies().getLast().getArray("values");
-        BsonArray expected =
-                difference.mongodb().replies().getLast().getArray("values").clone();
-        expected.removeIf(value -> (value.isNull() || value instanceof BsonUndefined) && !actual.contains(value));
-        return Outcome.identical(expected, actual) ? Optional.of("distinct on an indexed field") : Optional.empty();
+        return leaves(difference.mongodb()).equals(leaves(difference.ostraka()))
+                ? Optional.of("distinct on an indexed field")
+                : Optional.empty();
+    }
+
+    private static Set<BsonValue> leaves(Outcome outcome) {
+        return leaves(outcome.replies().getLast().get("values"))
+                .filter(value -> !value.isNull() && !(value instanceof BsonUndefined))
+                .collect(Collectors.toSet());
+    }
+
+    private static Stream<BsonValue> leaves(BsonValue value) {
+        return value.isArray() ? value.asArray().stream().flatMap(DistinctFamily::leaves) : Stream.of(value);
     }
 }

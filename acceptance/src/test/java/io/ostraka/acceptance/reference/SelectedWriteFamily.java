@@ -2,6 +2,7 @@ package io.ostraka.acceptance.reference;
 
 import java.util.Optional;
 import java.util.Set;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 
 /** Deletes, multi-updates and findAndModify, selected by arbitrary filters. */
@@ -38,5 +39,15 @@ final class SelectedWriteFamily implements Family {
     @Override
     public Optional<String> intentional(Difference difference) {
         return Updates.intentional(difference);
+    }
+
+    /** For a remove that matches nothing, mongos adds {@code updatedExisting} on some routes and not on others. */
+    @Override
+    public BsonDocument observe(Server server, BsonDocument command) {
+        BsonDocument reply = server.run(command);
+        if (command.containsKey("remove") && reply.get("lastErrorObject") instanceof BsonDocument result) {
+            result.remove("updatedExisting", BsonBoolean.FALSE);
+        }
+        return reply;
     }
 }

@@ -10,11 +10,13 @@ import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.plan.KeyLimits;
 import io.ostraka.query.projection.Projection;
+import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.sort.SortPattern;
 import io.ostraka.wire.request.FindRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.bson.BsonValue;
 
 /** From the words of requests to queries. */
@@ -28,7 +30,9 @@ public final class QueryWords {
         }
         Variables variables = Variables.of(request.let(), context);
         FindQuery query = of(request.filter(), request.sort(), request.hint(), variables);
-        if (!request.projection().isEmpty() && !request.returnKey()) {
+        if (request.returnKey()) {
+            query = query.telling(Set.of(Metadata.INDEX_KEY));
+        } else if (!request.projection().isEmpty()) {
             query = query.projected(Projection.parseFind(request.projection(), variables));
         }
         if (request.min().isPresent() || request.max().isPresent()) {

@@ -100,6 +100,10 @@ public final class ValueTestParser {
             if (operator == null) {
                 throw BAD_VALUE.because("unknown operator: %s", name);
             }
+            if (name.equals("$regex")) {
+                // $regex and $options form one condition, so of several patterns only the last counts.
+                tests.removeIf(ValueTest.Matches.class::isInstance);
+            }
             tests.add(operator.read(argument, document, within));
         });
         return tests;

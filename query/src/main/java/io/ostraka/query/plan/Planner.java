@@ -209,7 +209,8 @@ public final class Planner {
         List<PlanNode> disjunctions = unions.plans();
         boolean bounds = !usable.isEmpty() && usable.getFirst().bounds().bounded() > 0;
         plans.addAll(bounds || !usable.isEmpty() && query.limit() > 0 ? plans.size() : 0, disjunctions);
-        if (!bounds) {
+        // A collection scan has no index keys to return.
+        if (!bounds && (plans.isEmpty() || !query.metadata().contains(Metadata.INDEX_KEY))) {
             plans.add(overCollection(query.backwards()));
         }
         return plans;

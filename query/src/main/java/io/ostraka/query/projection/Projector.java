@@ -101,6 +101,8 @@ public final class Projector {
 
         private final Scope scope;
         private final RawBuilder out;
+        /** Whether the current value is below an array directly within another, where {@code $slice} does not reach. */
+        private boolean inNestedArray;
 
         private Run(RawDocument root, RawBuilder out) {
 
@@ -132,17 +134,15 @@ public final class Projector {
                 put(name, element, node);
             }
             branch.fields().forEach((name, node) -> {
-                if (!seen.contains(name)) {
+                if (seen.contains(name)) {
+                    return;
+                }
+                if (node instanceof Projection.FirstMatch && document.find(name) instanceof RawCursor array) {
+                    put(name, array, node);
+                } else {
                     putMissing(name, node);
                 }
             });
-            if (top && !keepsOthers() && !matchers.isEmpty()) {
-                branch.fields().forEach((name, node) -> {
-                    if (node instanceof Projection.FirstMatch && document.find(name) instanceof RawCursor array) {
-                        put(name, array, node);
-                    }
-                });
-            }
         }
 
         private String nameIn(RawCursor element, Branch branch) {
@@ -219,7 +219,10 @@ public final class Projector {
                 String name = Integer.toString(position);
                 int before = out.size();
                 if (element.isDocument() || element.isArray() || computes(below)) {
+                    boolean outer = inNestedArray;
+                    inNestedArray |= element.isArray();
                     branch(name, element, below);
+                    inNestedArray = outer;
                 } else if (keepsOthers()) {
                     out.value(name, element);
                 }
@@ -228,7 +231,7 @@ public final class Projector {
         }
 
         private void slice(String name, RawCursor element, Projection.Slice slice) {
-            if (!element.isArray()) {
+            if (!element.isArray() || inNestedArray) {
                 out.element(element);
                 return;
             }

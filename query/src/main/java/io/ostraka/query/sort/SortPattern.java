@@ -212,7 +212,11 @@ public record SortPattern(List<Part> parts) {
             RawCursor positioned =
                     path.index(part) < 0 ? null : array.document().find(path.part(part));
             if (positioned != null) {
-                at(positioned, path, part);
+                if (part == path.length() - 1) {
+                    offer(positioned);
+                } else {
+                    at(positioned, path, part);
+                }
                 return;
             }
             RawCursor element = array.document().cursor();

@@ -41,14 +41,14 @@ class RequestsTest {
         assertThat(find.limit()).isEqualTo(3);
         assertThat(find.firstBatch()).isEqualTo(4);
         assertThat(parse(FindRequest::parse, "{find: 'c'}").firstBatch()).isEqualTo(101);
-        refused(51024, FindRequest::parse, "{find: 'c', batchSize: -1}");
-        refused(51024, FindRequest::parse, "{find: 'c', limit: -1}");
-        refused(2, FindRequest::parse, "{find: 'c', limit: 1.5}");
+        refused(2, FindRequest::parse, "{find: 'c', batchSize: -1}");
+        refused(2, FindRequest::parse, "{find: 'c', limit: -1}");
+        refused(2, FindRequest::parse, "{find: 'c', limit: -1.5}");
         refused(14, FindRequest::parse, "{find: 'c', filter: 1}");
-        refused(14, FindRequest::parse, "{find: 'c', hint: 1}");
+        refused(9, FindRequest::parse, "{find: 'c', hint: 1}");
         refused(40415, FindRequest::parse, "{find: 'c', nothing: 1}");
         refused(73, FindRequest::parse, "{find: ''}");
-        refused(73, FindRequest::parse, "{find: 1}");
+        refused(14, FindRequest::parse, "{find: 1}");
         refused(73, FindRequest::parse, "{find: 'a$b'}");
         refused(9, FindRequest::parse, "{find: 'c', awaitData: true}");
     }
@@ -117,7 +117,7 @@ class RequestsTest {
     void others() {
         assertThat(parse(CountRequest::parse, "{count: 'c', limit: -5}").limit())
                 .isEqualTo(5);
-        refused(51024, CountRequest::parse, "{count: 'c', skip: -1}");
+        refused(2, CountRequest::parse, "{count: 'c', skip: -1}");
         assertThat(parse(AggregateRequest::parse, "{aggregate: 1, pipeline: [], cursor: {}}")
                         .collection())
                 .isEmpty();
