@@ -1,6 +1,7 @@
 package io.ostraka.query;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.query.run.QueryLimits;
 import io.ostraka.query.run.RunContext;
 import java.util.ArrayList;
@@ -28,5 +29,16 @@ public final class TestRun {
         List<RawDocument> documents = new ArrayList<>();
         BsonArray.parse(json).forEach(each -> documents.add(RawDocument.of(each.asDocument())));
         return documents;
+    }
+
+    /** A context with the default limits and its own memory budget. */
+    public static RunContext within(MemoryBudget budget) {
+        QueryLimits limits = QueryLimits.DEFAULT;
+        return new RunContext(
+                NOW,
+                CONTEXT.clusterTime(),
+                () -> {},
+                new Random(7),
+                new QueryLimits(limits.sortBytesMax(), limits.groupBytesMax(), limits.scanRangesMax(), false, budget));
     }
 }

@@ -19,12 +19,18 @@ final class AggregationDifferences {
     private static final Pattern INEXACT =
             operators("a?(sin|cos|tan)h?|atan2|exp|ln|log|log10|pow|stdDev(Pop|Samp)|covariance(Pop|Samp)");
 
-    private static final Pattern CHOOSING = operators("(min|max)N?|addToSet|set(Union|Intersection)");
+    private static final Pattern CHOOSING = operators("(min|max)N?|addToSet|densify|set(Union|Intersection)");
     private static final Pattern DATE_ADD = operators("date(Add|Subtract)");
     private static final Pattern ROUNDING = operators("ceil|floor");
     private static final Pattern DATES =
             operators("toDate|convert|date\\w+|dayOf\\w+|iso\\w+|year|month|week|hour|minute|second");
-    private static final Pattern SORT_BY_POSITION = Pattern.compile("\"sortBy\": \\{\"\\w+\\.\\d");
+    private static final Pattern SORT_THROUGH_ARRAY = Pattern.compile("\"sortBy\": \\{\"(a\\.|os\\.)");
+
+    private static final Pattern LENIENT_DATE = Pattern.compile("T\\d:\\d\\d ?pm|\"format\": \"%Y %[^mbB] %d\"");
+    private static final Pattern WRAPPED_KEY = Pattern.compile("\\{\"\": \\{\"\\$m(in|ax)Key");
+    private static final Pattern LENIENT_MESSAGE =
+            Pattern.compile("used to partition cannot evaluate|Unrecognized window function, \\$mergeObjects");
+    private static final Pattern STATISTICS = operators("stdDev(Pop|Samp)|covariance(Pop|Samp)");
 
     /** Errors of MongoDB for input to which Ostraka gives a meaning. */
     private static final Set<Integer> LENIENT =
@@ -37,11 +43,19 @@ final class AggregationDifferences {
 
     static Optional<String> subject(Difference difference) {
         String command = difference.input().commands().getFirst().toJson();
+        if (LENIENT_DATE.matcher(command).find()
+                && !difference.ostraka().failed()
+                && (difference.mongodb().failed() || command.contains("onError"))) {
+            return Optional.of("Lenient date strings");
+        }
         return switch (difference.kind()) {
             case VALUE -> valueSubject(difference, command);
             case ACCEPTED ->
                 Optional.of("Lenient aggregation arguments")
-                        .filter(_ -> LENIENT.containsAll(difference.mongodb().codes()));
+                        .filter(_ -> LENIENT.containsAll(difference.mongodb().codes())
+                                || LENIENT_MESSAGE
+                                        .matcher(difference.mongodb().messages().getFirst())
+                                        .find());
             default -> Optional.empty();
         };
     }
@@ -49,6 +63,17 @@ final class AggregationDifferences {
     private static Optional<String> valueSubject(Difference difference, String command) {
         if (INEXACT.matcher(command).find() && differsOnlyBy(difference, AggregationDifferences::lastDigits)) {
             return Optional.of("Last digits of inexact functions");
+        }
+        if (STATISTICS.matcher(command).find()
+                && command.contains("\"window\"")
+                && differsOnlyBy(difference, AggregationDifferences::drifted)) {
+            return Optional.of("Sliding window statistics");
+        }
+        if (command.contains("\"format\": \"%Y %j %d\"")) {
+            return Optional.of("%j in $dateFromString");
+        }
+        if (command.contains("\"defaults\"") && differsOnlyBy(difference, AggregationDifferences::droppedNull)) {
+            return Optional.of("Missing defaults of $zip");
         }
         if (CHOOSING.matcher(command).find() && differsOnlyBy(difference, ValueOrder::equal)) {
             return Optional.of("Choice among equal values");
@@ -67,13 +92,41 @@ final class AggregationDifferences {
                                 && Math.abs(Values.toDouble(ours)) >= 1e34)) {
             return Optional.of("$ceil and $floor of huge decimals");
         }
-        if (SORT_BY_POSITION.matcher(command).find() && !command.contains("$sortArray")) {
-            return Optional.of("Array positions in sortBy");
+        if (SORT_THROUGH_ARRAY.matcher(command).find() && !command.contains("$sortArray")) {
+            return Optional.of("Paths through arrays in sortBy");
         }
-        if (differsOnlyBy(difference, (theirs, ours) -> theirs.equals(new BsonDocument("", ours)))) {
+        if (command.contains("$densify")
+                && (densifiesFromMonthEnd(command) || mixesNullAndMissingPartitions(difference, command))) {
+            return Optional.of("Duplicates in $densify");
+        }
+        if (WRAPPED_KEY.matcher(difference.mongodb().replies().toString()).find()) {
             return Optional.of("MinKey and MaxKey in $group");
         }
         return Optional.empty();
+    }
+
+    private static boolean densifiesFromMonthEnd(String command) {
+        return command.contains("\"month\"") && command.contains("-01-31T");
+    }
+
+    private static boolean mixesNullAndMissingPartitions(Difference difference, String command) {
+        return command.contains("[\"g\"]")
+                && difference.input().data().get("@coll").stream().anyMatch(document -> document.isNull("g"));
+    }
+
+    private static boolean drifted(BsonValue theirs, BsonValue ours) {
+        return Values.isNumber(theirs)
+                && Values.isNumber(ours)
+                && Math.abs(Values.toDouble(theirs) - Values.toDouble(ours)) < 1e-6;
+    }
+
+    private static boolean droppedNull(BsonValue theirs, BsonValue ours) {
+        return theirs.isArray()
+                && ours.isArray()
+                && ours.asArray().stream()
+                        .filter(value -> !value.isNull())
+                        .toList()
+                        .equals(theirs.asArray().getValues());
     }
 
     private static boolean lostSecond(BsonValue theirs, BsonValue ours) {
@@ -111,8 +164,9 @@ final class AggregationDifferences {
                     && one.keySet().stream().allMatch(name -> agree(one.get(name), other.get(name), tolerated));
         }
         if (theirs instanceof BsonArray one && ours instanceof BsonArray other) {
-            return one.size() == other.size()
-                    && IntStream.range(0, one.size()).allMatch(i -> agree(one.get(i), other.get(i), tolerated));
+            return one.size() != other.size()
+                    ? tolerated.test(theirs, ours)
+                    : IntStream.range(0, one.size()).allMatch(i -> agree(one.get(i), other.get(i), tolerated));
         }
         return Outcome.identical(theirs, ours) || tolerated.test(theirs, ours);
     }

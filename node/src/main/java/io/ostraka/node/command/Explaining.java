@@ -223,6 +223,7 @@ final class Explaining {
                 new CollectionSource(opened.view(), collection),
                 selection.context(),
                 selection.query().metadata())) {
+            execution.counters().startTiming(member.settings().clock()::nanos);
             use.pull(execution);
             long millis = (member.settings().clock().nanos() - started) / 1_000_000;
             return execution.counters().executionStats(millis);

@@ -1,6 +1,6 @@
 package io.ostraka.node.command;
 
-import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -21,7 +21,7 @@ final class IndexStats {
 
     List<RawDocument> stage(Reading.Opened opened, BsonDocument options) {
         if (!options.isEmpty()) {
-            throw FAILED_TO_PARSE.because("The $indexStats stage specification must be an empty object");
+            throw location(28803, "The $indexStats stage specification must be an empty object");
         }
         long since = member.settings().clock().wallMillis() - 1_000 * member.uptimeSeconds();
         return opened.collection().map(CollectionEntry::indexes).orElse(List.of()).stream()

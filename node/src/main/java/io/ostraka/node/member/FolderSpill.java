@@ -15,11 +15,6 @@ public final class FolderSpill implements SpillSpace {
     }
 
     @Override
-    public boolean isMemoryShort() {
-        return HeapUse.isShort();
-    }
-
-    @Override
     public Writer begin() {
         SpillFolder.Writer file = folder.begin();
         return new Writer() {

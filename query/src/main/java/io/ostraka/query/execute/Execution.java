@@ -185,7 +185,7 @@ public final class Execution implements AutoCloseable {
     private record Counted(Operator operator, NodeCounters counters) implements Source.Walk<Row> {
         @Override
         public Row next() {
-            Row row = operator.next();
+            Row row = counters.pull(operator);
             if (row == null) {
                 counters.end();
             } else {

@@ -4,6 +4,7 @@ import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.plan.PlanPrinter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -19,6 +20,8 @@ public final class NodeCounters {
     private long keysExamined;
     private long docsExamined;
     private boolean ended;
+    private LongSupplier clock;
+    private long elapsedNanos;
 
     NodeCounters(PlanNode node) {
         this.node = node;
@@ -28,6 +31,22 @@ public final class NodeCounters {
         NodeCounters counters = new NodeCounters(below);
         children.add(counters);
         return counters;
+    }
+
+    /** Measures the time spent in this node and those below. Without it, explain omits the time. */
+    public void startTiming(LongSupplier nanos) {
+        clock = nanos;
+        children.forEach(child -> child.startTiming(nanos));
+    }
+
+    Row pull(Operator operator) {
+        if (clock == null) {
+            return operator.next();
+        }
+        long start = clock.getAsLong();
+        Row row = operator.next();
+        elapsedNanos += clock.getAsLong() - start;
+        return row;
     }
 
     void oneReturned() {
@@ -76,7 +95,9 @@ public final class NodeCounters {
     public BsonDocument explain() {
         BsonDocument document = PlanPrinter.own(node);
         document.put("nReturned", number(returned));
-        document.put("executionTimeMillisEstimate", new BsonInt32(0));
+        if (clock != null) {
+            document.put("executionTimeMillisEstimate", number(elapsedNanos / 1_000_000));
+        }
         long idle = looked() - returned;
         document.put("works", number(returned + idle + (ended ? 1 : 0)));
         document.put("advanced", number(returned));
@@ -126,7 +147,6 @@ public final class NodeCounters {
     /** An entry of {@code allPlansExecution}. */
     public BsonDocument ofTrial() {
         return new BsonDocument("nReturned", number(returned))
-                .append("executionTimeMillisEstimate", new BsonInt32(0))
                 .append("totalKeysExamined", number(keysExamined()))
                 .append("totalDocsExamined", number(docsExamined()))
                 .append("executionStages", explain());

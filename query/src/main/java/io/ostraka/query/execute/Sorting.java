@@ -28,7 +28,7 @@ final class Sorting extends Operator {
     @Override
     public Row next() {
         if (sorted == null) {
-            all = new BoundedSort<>(sort.limit(), context.limits().sortBytesMax(), RowForm.INSTANCE, context.spill());
+            all = new BoundedSort<>(sort.limit(), RowForm.INSTANCE, context);
             for (Row row = input().next(); row != null; row = input().next()) {
                 KeyString key = sort.by().keyOf(row.document(), context.collation());
                 all.add(key, row, row.document().size());

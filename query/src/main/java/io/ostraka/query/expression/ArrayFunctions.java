@@ -3,7 +3,6 @@ package io.ostraka.query.expression;
 import static io.ostraka.core.error.ErrorCode.ARRAY_ELEM_AT_INVALID;
 import static io.ostraka.core.error.ErrorCode.ARRAY_POSITION_NOT_NUMBER;
 import static io.ostraka.core.error.ErrorCode.ARRAY_POSITION_NOT_WHOLE;
-import static io.ostraka.core.error.ErrorCode.EXCEEDED_MEMORY_LIMIT;
 import static io.ostraka.core.error.ErrorCode.FIRST_N_INVALID;
 import static io.ostraka.core.error.ErrorCode.FIRST_N_NEEDS_ARRAY;
 import static io.ostraka.core.error.ErrorCode.FIRST_N_NOT_POSITIVE;
@@ -38,8 +37,10 @@ import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.sort.ElementOrder;
+import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -53,7 +54,6 @@ import org.bson.BsonValue;
 
 /** Functions of arrays. */
 final class ArrayFunctions {
-    private static final int RANGE_MAX = 1_000_000;
 
     static final List<Function> ALL = List.of(
             Function.binary("$arrayElemAt", (array, at) -> elementAt("$arrayElemAt", array, at)),
@@ -75,14 +75,17 @@ final class ArrayFunctions {
                     2,
                     List.of("input", "n"),
                     (arguments, context) -> extremes("$minN", arguments, false, context)),
-            Function.of("$range", 2, 3, (arguments, _) -> range(arguments)),
+            Function.of("$range", 2, 3, (arguments, context) -> range(arguments, context)),
             Function.unary("$reverseArray", ArrayFunctions::reverse),
             Function.unary("$size", ArrayFunctions::size),
             Function.of("$slice", 2, 3, (arguments, _) -> slice(arguments)),
             Function.named(
                     "$sortArray", 2, List.of("input", "sortBy"), (arguments, context) -> sort(arguments, context)),
             Function.named(
-                    "$zip", 1, List.of("inputs", "useLongestLength", "defaults"), (arguments, _) -> zip(arguments)));
+                    "$zip",
+                    1,
+                    List.of("inputs", "useLongestLength", "defaults"),
+                    (arguments, context) -> zip(arguments, context)));
 
     private ArrayFunctions() {}
 
@@ -102,7 +105,6 @@ final class ArrayFunctions {
     }
 
     private static BsonValue concat(BsonValue[] arguments) {
-        BsonArray all = new BsonArray();
         for (BsonValue value : arguments) {
             if (Values.isNullish(value)) {
                 return BsonNull.VALUE;
@@ -110,9 +112,8 @@ final class ArrayFunctions {
             if (!value.isArray()) {
                 throw OPERAND_NOT_ARRAY.because("$concatArrays only supports arrays, not %s", Values.typeName(value));
             }
-            all.addAll(value.asArray());
         }
-        return all;
+        return ValueSize.concatenate("$concatArrays", arguments);
     }
 
     private static BsonValue some(String name, BsonValue[] arguments, boolean first) {
@@ -184,21 +185,23 @@ final class ArrayFunctions {
         return (int) number;
     }
 
-    private static BsonValue range(BsonValue[] arguments) {
+    private static BsonValue range(BsonValue[] arguments, RunContext context) {
         long from = small(arguments[0], RANGE_INVALID, RANGE_START_NOT_INT);
         long to = small(arguments[1], RANGE_END_NOT_NUMBER, RANGE_END_NOT_INT);
         long step = arguments.length > 2 ? small(arguments[2], RANGE_STEP_NOT_NUMBER, RANGE_STEP_NOT_INT) : 1;
         if (step == 0) {
             throw RANGE_WITHOUT_STEP.because("$range requires a non-zero step value");
         }
-        if ((to - from) / step > RANGE_MAX) {
-            throw EXCEEDED_MEMORY_LIMIT.because("$range would give more than %d numbers", RANGE_MAX);
+        long count = Math.max(0, Math.ceilDiv(to - from, step));
+        ValueSize size = new ValueSize("$range").grow(count * ValueSize.VALUE_BYTES, count * Long.BYTES);
+        try (OperatorMemory memory = new OperatorMemory("$range", context)) {
+            memory.hold(size.heapBytes());
+            BsonArray all = new BsonArray((int) count);
+            for (long i = 0; i < count; i++) {
+                all.add(new BsonInt32((int) (from + i * step)));
+            }
+            return all;
         }
-        BsonArray all = new BsonArray();
-        for (long i = from; step > 0 ? i < to : i > to; i += step) {
-            all.add(new BsonInt32((int) i));
-        }
-        return all;
     }
 
     private static BsonValue reverse(BsonValue array) {
@@ -285,7 +288,7 @@ final class ArrayFunctions {
         }
     }
 
-    private static BsonValue zip(BsonValue[] arguments) {
+    private static BsonValue zip(BsonValue[] arguments, RunContext context) {
         checkZip(arguments);
         boolean longest = Values.isTrue(arguments[1]);
         int length = longest ? 0 : Integer.MAX_VALUE;
@@ -299,20 +302,21 @@ final class ArrayFunctions {
             int size = input.asArray().size();
             length = longest ? Math.max(length, size) : Math.min(length, size);
         }
-        BsonArray zipped = new BsonArray();
-        for (int i = 0; i < length; i++) {
-            BsonArray row = new BsonArray();
-            int column = 0;
-            for (BsonValue input : arguments[0].asArray()) {
-                boolean there = i < input.asArray().size();
-                BsonValue otherwise =
-                        arguments[2].isArray() ? arguments[2].asArray().get(column) : BsonNull.VALUE;
-                row.add(there ? input.asArray().get(i) : otherwise);
-                column++;
+        try (BoundedArray zipped = new BoundedArray("$zip", context)) {
+            for (int i = 0; i < length; i++) {
+                BsonArray row = new BsonArray();
+                int column = 0;
+                for (BsonValue input : arguments[0].asArray()) {
+                    boolean there = i < input.asArray().size();
+                    BsonValue otherwise =
+                            arguments[2].isArray() ? arguments[2].asArray().get(column) : BsonNull.VALUE;
+                    row.add(there ? input.asArray().get(i) : otherwise);
+                    column++;
+                }
+                zipped.add(row);
             }
-            zipped.add(row);
+            return zipped.values();
         }
-        return zipped;
     }
 
     private static Comparator<BsonValue> sortOrder(BsonValue by, RunContext context) {

@@ -1,5 +1,6 @@
 package io.ostraka.query.expression;
 
+import static io.ostraka.core.error.ErrorCode.BSON_OBJECT_TOO_LARGE;
 import static io.ostraka.core.error.ErrorCode.FILTER_LIMIT_INVALID;
 import static io.ostraka.core.error.ErrorCode.FILTER_LIMIT_NOT_POSITIVE;
 import static io.ostraka.core.error.ErrorCode.NEEDS_ARRAY_FILTER;
@@ -7,9 +8,12 @@ import static io.ostraka.core.error.ErrorCode.NEEDS_ARRAY_MAP;
 import static io.ostraka.core.error.ErrorCode.NEEDS_ARRAY_REDUCE;
 import static io.ostraka.core.error.ErrorCode.SWITCH_NO_BRANCH;
 
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.run.OperatorMemory;
+import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -18,34 +22,66 @@ import org.bson.BsonValue;
 
 /** Evaluates expressions on a scope. What has no value is {@link Values#MISSING}. */
 public final class Evaluator {
-    private Evaluator() {}
+    private final EvaluationMemory memory;
+
+    private Evaluator(EvaluationMemory memory) {
+        this.memory = memory;
+    }
 
     public static BsonValue evaluate(Expression expression, Scope scope) {
+        if (expression instanceof Expression.Literal(var constant)) {
+            return constant;
+        }
+        try (EvaluationMemory memory = new EvaluationMemory(scope.context())) {
+            return new Evaluator(memory).value(expression, scope);
+        }
+    }
+
+    /** Appends the result as a field, unless it is missing. The memory for the growing document is reserved meanwhile. */
+    public static void appendTo(RawBuilder document, String name, Expression expression, Scope scope) {
+        try (EvaluationMemory memory = new EvaluationMemory(scope.context())) {
+            BsonValue value = new Evaluator(memory).value(expression, scope);
+            if (Values.isMissing(value)) {
+                return;
+            }
+            long bytes = memory.mark() < OperatorMemory.STEP_BYTES
+                    ? 0
+                    : new ValueSize("An expression").add(value).bytes();
+            memory.holdTotal(memory.mark() + OperatorMemory.ENCODING_COPIES * bytes + 2L * document.size());
+            if (document.put(name, value).size() > ValueSize.MAX_BYTES) {
+                throw BSON_OBJECT_TOO_LARGE.because(
+                        "The computed field '%s' makes the document larger than %d bytes", name, ValueSize.MAX_BYTES);
+            }
+        }
+    }
+
+    private BsonValue value(Expression expression, Scope scope) {
+        long mark = memory.mark();
         return switch (expression) {
             case Expression.Literal(var value) -> value;
             case Expression.Meta(var metadata) -> {
                 BsonValue told = scope.top().get(metadata.field());
                 yield told == null ? Values.MISSING : told;
             }
-            case Expression.Field(var path) -> field(scope.root(), path, 0);
+            case Expression.Field(var path) -> decode(scope.root(), path);
             case Expression.Variable variable -> variable(variable, scope);
-            case Expression.ObjectOf object -> object(object, scope);
-            case Expression.ArrayOf array -> array(array, scope);
-            case Expression.Call call -> call(call, scope);
+            case Expression.ObjectOf object -> memory.keep(mark, "An object expression", object(object, scope));
+            case Expression.ArrayOf array -> memory.keep(mark, "An array expression", array(array, scope));
+            case Expression.Call call -> memory.keep(mark, call.function().name(), call(call, scope));
             case Expression.All(var parts) ->
-                Values.of(parts.stream().allMatch(part -> Values.isTrue(evaluate(part, scope))));
+                Values.of(parts.stream().allMatch(part -> Values.isTrue(value(part, scope))));
             case Expression.Any(var parts) ->
-                Values.of(parts.stream().anyMatch(part -> Values.isTrue(evaluate(part, scope))));
+                Values.of(parts.stream().anyMatch(part -> Values.isTrue(value(part, scope))));
             case Expression.FirstPresent present -> firstPresent(present, scope);
             case Expression.Conditional(var test, var then, var otherwise) ->
-                evaluate(Values.isTrue(evaluate(test, scope)) ? then : otherwise, scope);
+                value(Values.isTrue(value(test, scope)) ? then : otherwise, scope);
             case Expression.Switch branches -> branch(branches, scope);
             case Expression.Let(var variables, var in) -> {
                 Scope inner = scope;
                 for (Expression.Entry variable : variables) {
-                    inner = inner.with(variable.name(), evaluate(variable.value(), scope));
+                    inner = inner.with(variable.name(), value(variable.value(), scope));
                 }
-                yield evaluate(in, inner);
+                yield value(in, inner);
             }
             case Expression.MapEach each -> map(each, scope);
             case Expression.FilterEach each -> filter(each, scope);
@@ -110,21 +146,29 @@ public final class Evaluator {
         return all;
     }
 
-    private static BsonValue variable(Expression.Variable variable, Scope scope) {
+    private BsonValue decode(RawDocument document, FieldPath path) {
+        memory.beforeDecoding(document, path);
+        return field(document, path, 0);
+    }
+
+    private BsonValue variable(Expression.Variable variable, Scope scope) {
         if (variable.path().isEmpty()) {
+            if (variable.name().equals("ROOT") || variable.name().equals("CURRENT")) {
+                memory.beforeDecoding(scope.top());
+            }
             return scope.variable(variable.name());
         }
         FieldPath path = variable.path().get();
         return switch (variable.name()) {
-            case "ROOT" -> field(scope.top(), path, 0);
+            case "ROOT" -> decode(scope.top(), path);
             default -> field(scope.variable(variable.name()), path, 0);
         };
     }
 
-    private static BsonValue object(Expression.ObjectOf object, Scope scope) {
+    private BsonValue object(Expression.ObjectOf object, Scope scope) {
         BsonDocument document = new BsonDocument();
         for (Expression.Entry field : object.fields()) {
-            BsonValue value = evaluate(field.value(), scope);
+            BsonValue value = value(field.value(), scope);
             if (!Values.isMissing(value)) {
                 document.put(field.name(), value);
             }
@@ -132,27 +176,28 @@ public final class Evaluator {
         return document;
     }
 
-    private static BsonValue array(Expression.ArrayOf array, Scope scope) {
+    private BsonValue array(Expression.ArrayOf array, Scope scope) {
         BsonArray values = new BsonArray();
         for (Expression item : array.items()) {
-            BsonValue value = evaluate(item, scope);
+            BsonValue value = value(item, scope);
             values.add(Values.isMissing(value) ? BsonNull.VALUE : value);
         }
         return values;
     }
 
-    private static BsonValue call(Expression.Call call, Scope scope) {
+    private BsonValue call(Expression.Call call, Scope scope) {
         BsonValue[] arguments = new BsonValue[call.arguments().size()];
         for (int i = 0; i < arguments.length; i++) {
-            arguments[i] = evaluate(call.arguments().get(i), scope);
+            arguments[i] = value(call.arguments().get(i), scope);
         }
+        memory.beforeCalling(call.function().name(), arguments);
         return call.function().body().apply(arguments, scope.context());
     }
 
-    private static BsonValue firstPresent(Expression.FirstPresent present, Scope scope) {
+    private BsonValue firstPresent(Expression.FirstPresent present, Scope scope) {
         BsonValue value = BsonNull.VALUE;
         for (Expression part : present.parts()) {
-            value = evaluate(part, scope);
+            value = value(part, scope);
             if (!Values.isNullish(value)) {
                 return value;
             }
@@ -160,13 +205,13 @@ public final class Evaluator {
         return value;
     }
 
-    private static BsonValue branch(Expression.Switch branches, Scope scope) {
+    private BsonValue branch(Expression.Switch branches, Scope scope) {
         for (Expression.Branch branch : branches.branches()) {
-            if (Values.isTrue(evaluate(branch.test(), scope))) {
-                return evaluate(branch.then(), scope);
+            if (Values.isTrue(value(branch.test(), scope))) {
+                return value(branch.then(), scope);
             }
         }
-        return evaluate(
+        return value(
                 branches.otherwise()
                         .orElseThrow(() -> SWITCH_NO_BRANCH.because(
                                 "$switch could not find a matching branch for an input, and no default was"
@@ -174,24 +219,28 @@ public final class Evaluator {
                 scope);
     }
 
-    private static BsonValue map(Expression.MapEach each, Scope scope) {
-        BsonValue input = evaluate(each.input(), scope);
+    private BsonValue map(Expression.MapEach each, Scope scope) {
+        BsonValue input = value(each.input(), scope);
         if (Values.isNullish(input)) {
             return BsonNull.VALUE;
         }
         if (!input.isArray()) {
             throw NEEDS_ARRAY_MAP.because("input to $map must be an array not %s", Values.typeName(input));
         }
+        long mark = memory.mark();
+        ValueSize size = new ValueSize("$map");
         BsonArray mapped = new BsonArray();
         for (BsonValue element : input.asArray()) {
-            BsonValue value = evaluate(each.in(), scope.with(each.as(), element));
+            BsonValue value = value(each.in(), scope.with(each.as(), element));
+            memory.holdTotal(mark + size.add(value).heapBytes());
+            memory.addWork(1);
             mapped.add(Values.isMissing(value) ? BsonNull.VALUE : value);
         }
         return mapped;
     }
 
-    private static BsonValue filter(Expression.FilterEach each, Scope scope) {
-        BsonValue input = evaluate(each.input(), scope);
+    private BsonValue filter(Expression.FilterEach each, Scope scope) {
+        BsonValue input = value(each.input(), scope);
         if (Values.isNullish(input)) {
             return BsonNull.VALUE;
         }
@@ -200,7 +249,7 @@ public final class Evaluator {
         }
         long limit = Long.MAX_VALUE;
         if (each.limit().isPresent() && !input.asArray().isEmpty()) {
-            BsonValue value = evaluate(each.limit().get(), scope);
+            BsonValue value = value(each.limit().get(), scope);
             if (!Values.isNullish(value)) {
                 if (!Values.isNumber(value) || !Values.isWhole(value)) {
                     throw FILTER_LIMIT_INVALID.because(
@@ -213,20 +262,24 @@ public final class Evaluator {
                 limit = Values.toLong(value);
             }
         }
+        long mark = memory.mark();
         BsonArray kept = new BsonArray();
         for (BsonValue element : input.asArray()) {
             if (kept.size() >= limit) {
                 break;
             }
-            if (Values.isTrue(evaluate(each.test(), scope.with(each.as(), element)))) {
+            if (Values.isTrue(value(each.test(), scope.with(each.as(), element)))) {
                 kept.add(element);
             }
+            memory.holdTotal(mark + (long) Long.BYTES * kept.size());
+            memory.addWork(1);
         }
         return kept;
     }
 
-    private static BsonValue reduce(Expression.Reduce reduce, Scope scope) {
-        BsonValue input = evaluate(reduce.input(), scope);
+    @SuppressWarnings("ReferenceEquality")
+    private BsonValue reduce(Expression.Reduce reduce, Scope scope) {
+        BsonValue input = value(reduce.input(), scope);
         if (Values.isNullish(input)) {
             return BsonNull.VALUE;
         }
@@ -234,9 +287,18 @@ public final class Evaluator {
             throw NEEDS_ARRAY_REDUCE.because(
                     "$reduce requires that 'input' be an array, found: %s", Values.show(input));
         }
-        BsonValue value = evaluate(reduce.initial(), scope);
+        long mark = memory.mark();
+        BsonValue value = value(reduce.initial(), scope);
+        long retained = memory.mark();
         for (BsonValue element : input.asArray()) {
-            value = evaluate(reduce.in(), scope.with("this", element).with("value", value));
+            BsonValue next = value(reduce.in(), scope.with("this", element).with("value", value));
+            // An unchanged value is not measured again.
+            if (next != value) {
+                value = memory.keep(mark, "$reduce", next);
+                retained = memory.mark();
+            }
+            memory.holdTotal(retained);
+            memory.addWork(1);
         }
         return value;
     }

@@ -12,6 +12,7 @@ import static io.ostraka.core.error.ErrorCode.UNDEFINED_VARIABLE;
 import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
@@ -295,15 +297,31 @@ public final class ExpressionParser {
 
     /** What is made of constants only becomes one, except calls: their errors belong to the run, not to the reading. */
     private static Expression fold(Expression expression) {
-        return switch (expression) {
-            case Expression.ArrayOf(var items)
-            when items.stream().allMatch(item -> item instanceof Expression.Literal) ->
-                new Expression.Literal(Evaluator.evaluate(expression, null));
-            case Expression.ObjectOf(var fields)
-            when fields.stream().allMatch(field -> field.value() instanceof Expression.Literal) ->
-                new Expression.Literal(Evaluator.evaluate(expression, null));
-            default -> expression;
-        };
+        if (expression instanceof Expression.ArrayOf(var items)) {
+            BsonArray values = new BsonArray(items.size());
+            for (Expression item : items) {
+                if (!(item instanceof Expression.Literal(var value))) {
+                    return expression;
+                }
+                values.add(Values.isMissing(value) ? BsonNull.VALUE : value);
+            }
+            new ValueSize("A constant").add(values);
+            return new Expression.Literal(values);
+        }
+        if (expression instanceof Expression.ObjectOf(var fields)) {
+            BsonDocument values = new BsonDocument();
+            for (Expression.Entry field : fields) {
+                if (!(field.value() instanceof Expression.Literal(var value))) {
+                    return expression;
+                }
+                if (!Values.isMissing(value)) {
+                    values.put(field.name(), value);
+                }
+            }
+            new ValueSize("A constant").add(values);
+            return new Expression.Literal(values);
+        }
+        return expression;
     }
 
     /** The fields of a form's document, checked against what it knows. */

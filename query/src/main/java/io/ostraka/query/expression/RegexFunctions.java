@@ -34,7 +34,7 @@ final class RegexFunctions {
                     "$regexFindAll",
                     2,
                     NAMES,
-                    (arguments, context) -> find("$regexFindAll", arguments, 1_000_000, context)),
+                    (arguments, context) -> find("$regexFindAll", arguments, Integer.MAX_VALUE, context)),
             Function.named(
                     "$regexMatch",
                     2,
@@ -45,9 +45,8 @@ final class RegexFunctions {
     private RegexFunctions() {}
 
     private static BsonArray find(String name, BsonValue[] arguments, int most, RunContext context) {
-        BsonArray all = new BsonArray();
         if (Values.isNullish(arguments[0]) || Values.isNullish(arguments[1])) {
-            return all;
+            return new BsonArray();
         }
         Pattern pattern = pattern(name, arguments);
         if (!arguments[0].isString()) {
@@ -56,16 +55,23 @@ final class RegexFunctions {
         }
         byte[] utf8 = arguments[0].asString().getValue().getBytes(StandardCharsets.UTF_8);
         int from = 0;
-        while ((from == 0 || from < utf8.length) && all.size() < most) {
-            Optional<Pattern.Match> match = pattern.find(utf8, from, context.interruption()::check);
-            if (match.isEmpty()) {
-                break;
+        int counted = 0;
+        int index = 0;
+        try (BoundedArray all = new BoundedArray(name, context)) {
+            while ((from == 0 || from < utf8.length) && all.values().size() < most) {
+                Optional<Pattern.Match> match = pattern.find(utf8, from, context.interruption()::check);
+                if (match.isEmpty()) {
+                    break;
+                }
+                for (; counted < match.get().begin(); counted = next(utf8, counted)) {
+                    index++;
+                }
+                all.add(describe(utf8, match.get(), index));
+                int end = match.get().end();
+                from = end > match.get().begin() ? end : next(utf8, end);
             }
-            all.add(describe(utf8, match.get()));
-            int end = match.get().end();
-            from = end > match.get().begin() ? end : next(utf8, end);
+            return all.values();
         }
-        return all;
     }
 
     private static int next(byte[] utf8, int at) {
@@ -76,7 +82,7 @@ final class RegexFunctions {
         return next;
     }
 
-    private static BsonDocument describe(byte[] utf8, Pattern.Match match) {
+    private static BsonDocument describe(byte[] utf8, Pattern.Match match, int index) {
         BsonArray captures = new BsonArray();
         for (int i = 0; i < match.groups().size(); i += 2) {
             int begin = match.groups().get(i);
@@ -85,9 +91,9 @@ final class RegexFunctions {
                             ? BsonNull.VALUE
                             : text(utf8, begin, match.groups().get(i + 1)));
         }
-        String before = text(utf8, 0, match.begin()).getValue();
+
         return new BsonDocument("match", text(utf8, match.begin(), match.end()))
-                .append("idx", new BsonInt32(before.codePointCount(0, before.length())))
+                .append("idx", new BsonInt32(index))
                 .append("captures", captures);
     }
 

@@ -33,15 +33,15 @@ final class SetFunctions {
                     "$allElementsTrue",
                     1,
                     1,
-                    (arguments, context) -> Values.of(
-                            set("$allElementsTrue", ALL_ELEMENTS_NEEDS_ARRAY, arguments[0], context).values().stream()
+                    (arguments, context) ->
+                            Values.of(elements("$allElementsTrue", ALL_ELEMENTS_NEEDS_ARRAY, arguments[0]).stream()
                                     .allMatch(Values::isTrue))),
             Function.of(
                     "$anyElementTrue",
                     1,
                     1,
-                    (arguments, context) -> Values.of(
-                            set("$anyElementTrue", ANY_ELEMENT_NEEDS_ARRAY, arguments[0], context).values().stream()
+                    (arguments, context) ->
+                            Values.of(elements("$anyElementTrue", ANY_ELEMENT_NEEDS_ARRAY, arguments[0]).stream()
                                     .anyMatch(Values::isTrue))),
             Function.of("$setDifference", 2, 2, SetFunctions::difference),
             Function.of("$setEquals", 0, MANY, SetFunctions::equal),
@@ -52,12 +52,10 @@ final class SetFunctions {
     private SetFunctions() {}
 
     private static Map<KeyString, BsonValue> set(String name, ErrorCode code, BsonValue array, RunContext context) {
-        if (!array.isArray()) {
-            throw code.because(
-                    "All operands of %s must be arrays. One argument is of type: %s", name, Values.typeName(array));
-        }
+
         Map<KeyString, BsonValue> set = new LinkedHashMap<>();
-        array.asArray().forEach(value -> set.putIfAbsent(context.collation().key(value), value));
+        elements(name, code, array)
+                .forEach(value -> set.putIfAbsent(context.collation().key(value), value));
         return set;
     }
 
@@ -122,5 +120,13 @@ final class SetFunctions {
             set("$setUnion", UNION_NEEDS_ARRAYS, argument, context).forEach(all::putIfAbsent);
         }
         return array(all);
+    }
+
+    private static BsonArray elements(String name, ErrorCode code, BsonValue array) {
+        if (!array.isArray()) {
+            throw code.because(
+                    "All operands of %s must be arrays. One argument is of type: %s", name, Values.typeName(array));
+        }
+        return array.asArray();
     }
 }

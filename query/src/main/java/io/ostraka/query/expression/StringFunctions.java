@@ -33,13 +33,14 @@ import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.query.date.DateFormat;
 import io.ostraka.query.date.DateZone;
+import io.ostraka.query.run.OperatorMemory;
+import io.ostraka.query.run.RunContext;
 import io.ostraka.query.value.Values;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.bson.BsonArray;
 import org.bson.BsonInt32;
 import org.bson.BsonNull;
 import org.bson.BsonString;
@@ -48,6 +49,7 @@ import org.bson.BsonValue;
 /** Functions of strings. Positions count code points or UTF-8 bytes, as the name says. */
 final class StringFunctions {
     private static final int MANY = Integer.MAX_VALUE;
+    private static final int MAX_LENGTH = (16 << 20) - 1;
     private static final Set<Integer> WHITESPACE =
             "\0\t\n\u000B\f\r \u00A0\u1680\u2000\u2001\u2002\u2003\u2004\u2005\u2006\u2007\u2008\u2009\u200A"
                     .codePoints()
@@ -63,7 +65,7 @@ final class StringFunctions {
             trim("$trim", true, true),
             replace("$replaceAll", true),
             replace("$replaceOne", false),
-            Function.binary("$split", StringFunctions::split),
+            Function.of("$split", 2, 2, (both, context) -> split(both[0], both[1], context)),
             Function.binary("$strcasecmp", StringFunctions::compareIgnoringCase),
             length("$strLenBytes", text -> text.getBytes(StandardCharsets.UTF_8).length),
             length("$strLenCP", text -> text.codePointCount(0, text.length())),
@@ -108,6 +110,8 @@ final class StringFunctions {
             if (!value.isString()) {
                 throw CONCAT_NEEDS_STRINGS.because("$concat only supports strings, not %s", Values.typeName(value));
             }
+            checkLength(
+                    "$concat", (long) all.length() + value.asString().getValue().length());
             all.append(value.asString().getValue());
         }
         return new BsonString(all.toString());
@@ -180,21 +184,21 @@ final class StringFunctions {
             Set<Integer> out = given
                     ? arguments[1].asString().getValue().codePoints().boxed().collect(Collectors.toSet())
                     : WHITESPACE;
-            int[] points = input.asString().getValue().codePoints().toArray();
+            String text = input.asString().getValue();
             int from = 0;
-            int to = points.length;
-            while (left && from < to && out.contains(points[from])) {
-                from++;
+            int to = text.length();
+            while (left && from < to && out.contains(text.codePointAt(from))) {
+                from = text.offsetByCodePoints(from, 1);
             }
-            while (right && to > from && out.contains(points[to - 1])) {
-                to--;
+            while (right && to > from && out.contains(text.codePointBefore(to))) {
+                to = text.offsetByCodePoints(to, -1);
             }
-            return new BsonString(new String(points, from, to - from));
+            return new BsonString(text.substring(from, to));
         });
     }
 
     private static Function replace(String name, boolean all) {
-        return Function.named(name, 3, List.of("input", "find", "replacement"), (arguments, _) -> {
+        return Function.named(name, 3, List.of("input", "find", "replacement"), (arguments, context) -> {
             ErrorCode[] codes = {REPLACE_NEEDS_STRINGS, REPLACE_FIND_NOT_STRING, REPLACEMENT_NOT_STRING};
             for (int i = 0; i < arguments.length; i++) {
                 if (!Values.isNullish(arguments[i]) && !arguments[i].isString()) {
@@ -208,16 +212,40 @@ final class StringFunctions {
             String text = arguments[0].asString().getValue();
             String find = arguments[1].asString().getValue();
             String replacement = arguments[2].asString().getValue();
-            if (all) {
-                return new BsonString(text.replace(find, replacement));
+            long count = 0;
+            for (int at = text.indexOf(find); at >= 0; at = all ? nextMatch(text, find, at) : -1) {
+                count++;
             }
-            int at = text.indexOf(find);
-            return new BsonString(
-                    at < 0 ? text : text.substring(0, at) + replacement + text.substring(at + find.length()));
+            long length = text.length() + count * (replacement.length() - find.length());
+            checkLength(name, length);
+            try (OperatorMemory memory = new OperatorMemory(name, context)) {
+                memory.hold(2 * length);
+                StringBuilder result = new StringBuilder((int) length);
+                int copied = 0;
+                for (int at = text.indexOf(find); at >= 0; at = all ? nextMatch(text, find, at) : -1) {
+                    result.append(text, copied, at).append(replacement);
+                    copied = at + find.length();
+                }
+                return new BsonString(result.append(text, copied, text.length()).toString());
+            }
         });
     }
 
-    private static BsonValue split(BsonValue text, BsonValue by) {
+    /** The empty string matches between code points. */
+    private static int nextMatch(String text, String find, int previous) {
+        if (find.isEmpty()) {
+            return previous < text.length() ? text.offsetByCodePoints(previous, 1) : -1;
+        }
+        return text.indexOf(find, previous + find.length());
+    }
+
+    private static void checkLength(String name, long length) {
+        if (length > MAX_LENGTH) {
+            throw location(16493, "%s would create a string longer than %d characters", name, MAX_LENGTH);
+        }
+    }
+
+    private static BsonValue split(BsonValue text, BsonValue by, RunContext context) {
         if (Values.isNullish(text) || Values.isNullish(by)) {
             return BsonNull.VALUE;
         }
@@ -228,15 +256,17 @@ final class StringFunctions {
         if (by.asString().getValue().isEmpty()) {
             throw SPLIT_BY_NOTHING.because("$split requires a non-empty separator");
         }
-        String rest = text.asString().getValue();
+        String whole = text.asString().getValue();
         String separator = by.asString().getValue();
-        BsonArray parts = new BsonArray();
-        for (int at = rest.indexOf(separator); at >= 0; at = rest.indexOf(separator)) {
-            parts.add(new BsonString(rest.substring(0, at)));
-            rest = rest.substring(at + separator.length());
+        try (BoundedArray parts = new BoundedArray("$split", context)) {
+            int start = 0;
+            for (int at = whole.indexOf(separator); at >= 0; at = whole.indexOf(separator, start)) {
+                parts.add(new BsonString(whole.substring(start, at)));
+                start = at + separator.length();
+            }
+            parts.add(new BsonString(whole.substring(start)));
+            return parts.values();
         }
-        parts.add(new BsonString(rest));
-        return parts;
     }
 
     private static BsonValue compareIgnoringCase(BsonValue one, BsonValue other) {
@@ -280,7 +310,7 @@ final class StringFunctions {
     }
 
     private static BsonValue substring(BsonValue[] arguments) {
-        int[] points = text(arguments[0]).codePoints().toArray();
+        String text = text(arguments[0]);
         long from = codePointBound(SUBSTRING_INVALID, 34451, arguments[1]);
         long count = codePointBound(SUBSTRING_COUNT_NOT_NUMBER, 34453, arguments[2]);
         if (count < 0) {
@@ -289,9 +319,10 @@ final class StringFunctions {
         if (from < 0) {
             throw SUBSTRING_START_NEGATIVE.because("$substrCP: the start must be nonnegative (got: %d)", from);
         }
-        int start = (int) Math.min(points.length, from);
-        int length = (int) Math.min(points.length - start, count);
-        return new BsonString(new String(points, start, length));
+        int points = text.codePointCount(0, text.length());
+        return new BsonString(text.substring(
+                text.offsetByCodePoints(0, (int) Math.min(points, from)),
+                text.offsetByCodePoints(0, (int) Math.min(points, from + count))));
     }
 
     private static long bound(String name, ErrorCode code, BsonValue value) {

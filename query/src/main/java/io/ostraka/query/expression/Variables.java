@@ -2,6 +2,7 @@ package io.ostraka.query.expression;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
 import java.util.Collections;
 import java.util.HashMap;
@@ -28,10 +29,12 @@ public record Variables(Map<String, BsonValue> values) {
      */
     public static Variables of(BsonDocument let, RunContext context) {
         Map<String, BsonValue> values = new HashMap<>();
+        ValueSize size = new ValueSize("let");
         let.forEach((name, value) -> {
             checkName(name);
             Scope scope = new Scope(RawDocument.EMPTY, context);
             values.put(name, Evaluator.evaluate(ExpressionParser.parse(value), scope));
+            size.add(values.get(name));
         });
         return new Variables(values);
     }

@@ -1,5 +1,6 @@
 package io.ostraka.query.pipeline;
 
+import io.ostraka.query.run.OperatorMemory;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
@@ -30,5 +31,15 @@ interface Accumulator {
     /** About how many bytes the gathered values take. */
     default long bytes() {
         return 64;
+    }
+
+    /** The heap that the gathered values occupy, including the overhead of Java objects. */
+    default long heapBytes() {
+        return 2 * bytes();
+    }
+
+    /** The heap needed while the result is encoded. */
+    default long peakBytes() {
+        return heapBytes() + OperatorMemory.ENCODING_COPIES * bytes();
     }
 }

@@ -3,7 +3,6 @@ package io.ostraka.query.pipeline;
 import static io.ostraka.core.error.ErrorCode.GRANULARITY_NAN;
 import static io.ostraka.core.error.ErrorCode.GRANULARITY_NEEDS_NUMBERS;
 import static io.ostraka.core.error.ErrorCode.GRANULARITY_NEGATIVE;
-import static io.ostraka.core.error.ErrorCode.QUERY_EXCEEDED_MEMORY_LIMIT_NO_DISK_USE_ALLOWED;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -12,6 +11,7 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.sort.BoundedSort;
 import io.ostraka.query.sort.SpillForm;
@@ -38,7 +38,7 @@ final class BucketAutoRun implements StageStreams.Held {
     BucketAutoRun(Stage.BucketAuto stage, RunContext context) {
         this.stage = stage;
         this.context = context;
-        this.sort = new BoundedSort<>(0, context.limits().sortBytesMax(), ItemForm.INSTANCE, context.spill());
+        this.sort = new BoundedSort<>(0, ItemForm.INSTANCE, context);
     }
 
     Iterator<RawDocument> run(DocumentStream input) {
@@ -129,8 +129,8 @@ final class BucketAutoRun implements StageStreams.Held {
     private final class Bucket implements AutoCloseable {
         private final boolean needsInputOrder =
                 stage.output().stream().anyMatch(field -> field.kind().isOrderSensitive());
-        private final BoundedSort<Item> inputOrder =
-                new BoundedSort<>(0, context.limits().sortBytesMax(), ItemForm.INSTANCE, context.spill());
+        private final BoundedSort<Item> inputOrder = new BoundedSort<>(0, ItemForm.INSTANCE, context);
+        private final OperatorMemory memory = new OperatorMemory("$bucketAuto", context);
         private final BsonValue first;
         private final List<Accumulator> accumulators = new ArrayList<>();
         private BsonValue last;
@@ -154,6 +154,7 @@ final class BucketAutoRun implements StageStreams.Held {
 
         @Override
         public void close() {
+            memory.close();
             inputOrder.close();
         }
 
@@ -163,14 +164,9 @@ final class BucketAutoRun implements StageStreams.Held {
             long bytes = 0;
             for (int i = 0; i < accumulators.size(); i++) {
                 Accumulating.add(stage.output().get(i), accumulators.get(i), item.document, scope);
-                bytes += accumulators.get(i).bytes();
+                bytes += accumulators.get(i).peakBytes();
             }
-            if (bytes > context.limits().groupBytesMax()) {
-                throw QUERY_EXCEEDED_MEMORY_LIMIT_NO_DISK_USE_ALLOWED.because(
-                        "Exceeded memory limit for $bucketAuto of %d bytes: one bucket gathers more than a document can"
-                                + " hold. Gather less of each document, or make more buckets.",
-                        context.limits().groupBytesMax());
-            }
+            memory.hold(bytes);
         }
 
         RawDocument shown(BsonValue min, BsonValue max) {

@@ -2,7 +2,6 @@ package io.ostraka.query.pipeline;
 
 import static io.ostraka.core.error.ErrorCode.location;
 
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.value.Values;
@@ -16,15 +15,18 @@ import org.bson.BsonValue;
 final class CollectingAccumulators {
     private CollectingAccumulators() {}
 
-    static final class Push implements Accumulator {
+    static final class Push extends RetainingAccumulator {
         private final BsonArray values = new BsonArray();
-        private long bytes;
+
+        Push() {
+            super("$push");
+        }
 
         @Override
         public void add(BsonValue value) {
             if (!Values.isMissing(value)) {
                 values.add(value);
-                bytes += RawCursor.of(value).elementSize() + 32L;
+                size.add(value);
             }
         }
 
@@ -42,19 +44,14 @@ final class CollectingAccumulators {
         public void combine(BsonDocument partial) {
             partial.getArray("v").forEach(this::add);
         }
-
-        @Override
-        public long bytes() {
-            return 64 + bytes;
-        }
     }
 
-    static final class AddToSet implements Accumulator {
+    static final class AddToSet extends RetainingAccumulator {
         private final Map<KeyString, BsonValue> values = new LinkedHashMap<>();
         private final Collation collation;
-        private long bytes;
 
         AddToSet(Collation collation) {
+            super("$addToSet");
             this.collation = collation;
         }
 
@@ -63,7 +60,7 @@ final class CollectingAccumulators {
             if (!Values.isMissing(value)) {
                 KeyString key = collation.key(value);
                 if (values.putIfAbsent(key, value) == null) {
-                    bytes += 2L * key.bytes().length + 96;
+                    size.add(value).grow(0, ENTRY_BYTES + (long) key.bytes().length);
                 }
             }
         }
@@ -82,16 +79,14 @@ final class CollectingAccumulators {
         public void combine(BsonDocument partial) {
             partial.getArray("v").forEach(this::add);
         }
-
-        @Override
-        public long bytes() {
-            return 64 + bytes;
-        }
     }
 
-    static final class MergeObjects implements Accumulator {
+    static final class MergeObjects extends RetainingAccumulator {
         private final BsonDocument merged = new BsonDocument();
-        private long bytes;
+
+        MergeObjects() {
+            super("$mergeObjects");
+        }
 
         @Override
         public void add(BsonValue value) {
@@ -105,8 +100,15 @@ final class CollectingAccumulators {
                         Values.show(value),
                         Values.typeName(value));
             }
-            merged.putAll(value.asDocument());
-            bytes += RawCursor.of(value).elementSize();
+            value.asDocument().forEach((name, field) -> {
+                BsonValue replaced = merged.put(name, field);
+                if (replaced == null) {
+                    size.grow(name.length(), ENTRY_BYTES);
+                } else {
+                    size.remove(replaced);
+                }
+                size.add(field);
+            });
         }
 
         @Override
@@ -122,11 +124,6 @@ final class CollectingAccumulators {
         @Override
         public void combine(BsonDocument partial) {
             add(partial.get("v"));
-        }
-
-        @Override
-        public long bytes() {
-            return 64 + bytes;
         }
     }
 }

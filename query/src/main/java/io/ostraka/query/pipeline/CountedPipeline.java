@@ -93,11 +93,6 @@ public final class CountedPipeline {
                 }
 
                 @Override
-                public boolean isMemoryShort() {
-                    return space.isMemoryShort();
-                }
-
-                @Override
                 public Writer begin() {
                     spilled = true;
                     return space.begin();

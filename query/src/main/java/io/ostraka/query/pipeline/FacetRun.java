@@ -1,17 +1,19 @@
 package io.ostraka.query.pipeline;
 
-import static io.ostraka.core.error.ErrorCode.BSON_OBJECT_TOO_LARGE;
+import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.value.ValueSize;
 import java.util.Iterator;
 import java.util.List;
 
 /** One {@code $facet} being run: its documents are held, and each pipeline runs over them in turn. */
 final class FacetRun implements StageStreams.Held {
-    private static final int DOCUMENT_BYTES_MAX = 16 << 20;
+    private final OperatorMemory memory;
 
     private final Stage.Facet facet;
     private final RunContext context;
@@ -19,6 +21,7 @@ final class FacetRun implements StageStreams.Held {
 
     FacetRun(Stage.Facet facet, RunContext context) {
         this.facet = facet;
+        this.memory = new OperatorMemory("$facet", context);
         this.context = context;
         this.held = HeldRows.documents("$facet", context);
     }
@@ -32,21 +35,27 @@ final class FacetRun implements StageStreams.Held {
             try (DocumentStream stream = pipeline.open(DocumentStream.of(held), context)) {
                 for (RawDocument next = stream.next(); next != null; next = stream.next()) {
                     context.interruption().check();
+                    memory.hold(OperatorMemory.ENCODING_COPIES * ((long) result.size() + next.size()));
                     result.put(Integer.toString(at++), next);
-                    if (result.size() > DOCUMENT_BYTES_MAX) {
-                        throw BSON_OBJECT_TOO_LARGE.because(
+                    if (result.size() > ValueSize.MAX_BYTES) {
+                        throw location(
+                                4031700,
                                 "the document of a $facet is larger than %d bytes; unwind or limit what it gathers",
-                                DOCUMENT_BYTES_MAX);
+                                ValueSize.MAX_BYTES);
                     }
                 }
             }
             result.close();
         });
-        return List.of(result.build()).iterator();
+        held.close();
+        RawDocument document = result.build();
+        memory.hold(document.size());
+        return List.of(document).iterator();
     }
 
     @Override
     public void close() {
+        memory.close();
         held.close();
     }
 }

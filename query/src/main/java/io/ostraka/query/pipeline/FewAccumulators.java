@@ -1,6 +1,5 @@
 package io.ostraka.query.pipeline;
 
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.query.value.SortedNumbers;
 import io.ostraka.query.value.Values;
 import java.util.ArrayDeque;
@@ -18,13 +17,13 @@ final class FewAccumulators {
     private FewAccumulators() {}
 
     /** {@code $firstN} and {@code $lastN}; a missing value counts as null. */
-    static final class Ends implements Accumulator {
+    static final class Ends extends RetainingAccumulator {
         private final boolean first;
         private final long count;
         private final ArrayDeque<BsonValue> kept = new ArrayDeque<>();
-        private long bytes = 64;
 
         Ends(boolean first, long count) {
+            super(first ? "$firstN" : "$lastN");
             this.first = first;
             this.count = count;
         }
@@ -36,14 +35,10 @@ final class FewAccumulators {
             }
             BsonValue there = Values.isMissing(value) ? BsonNull.VALUE : value;
             kept.add(there);
-            bytes += size(there);
+            size.add(there);
             if (kept.size() > count) {
-                bytes -= size(kept.remove());
+                size.remove(kept.remove());
             }
-        }
-
-        private static long size(BsonValue value) {
-            return RawCursor.of(value).elementSize() + 32L;
         }
 
         @Override
@@ -59,11 +54,6 @@ final class FewAccumulators {
         @Override
         public void combine(BsonDocument partial) {
             partial.getArray("v").forEach(this::add);
-        }
-
-        @Override
-        public long bytes() {
-            return bytes;
         }
     }
 
@@ -83,6 +73,11 @@ final class FewAccumulators {
             if (Values.isNumber(value)) {
                 take(Values.toDouble(value));
             }
+        }
+
+        @Override
+        public long bytes() {
+            return 64 + 8L * numbers.length;
         }
 
         private void take(double number) {
@@ -108,11 +103,6 @@ final class FewAccumulators {
         @Override
         public void combine(BsonDocument partial) {
             partial.getArray("v").forEach(this::add);
-        }
-
-        @Override
-        public long bytes() {
-            return 64 + 8L * numbers.length;
         }
     }
 }

@@ -8,8 +8,10 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.SpillSpace;
+import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -30,28 +32,36 @@ final class GraphLookupRun {
     /** What a set needs for a key beside its bytes. */
     private static final int KEY_OVERHEAD_BYTES = 64;
 
+    private static final int BATCH_BYTES = 1 << 20;
+
     private final Stage.GraphLookup stage;
     private final RunContext context;
     private final Set<KeyString> visited = new HashSet<>();
     private final Set<KeyString> asked = new HashSet<>();
     private final HeldRows<RawDocument> found;
+    private final OperatorMemory memory;
     private long keyBytes;
 
     private GraphLookupRun(Stage.GraphLookup stage, RunContext context, HeldRows<RawDocument> found) {
         this.stage = stage;
         this.context = context;
         this.found = found;
+        this.memory = new OperatorMemory("$graphLookup", context);
     }
 
     /** The document with all it is connected to, which memory must hold. */
     static RawDocument apply(Stage.GraphLookup stage, RawDocument document, RunContext context) {
-        HeldRows<RawDocument> all = HeldRows.documents("$graphLookup", context.with(SpillSpace.NONE));
-        new GraphLookupRun(stage, context, all).walk(document);
-        RawBuilder array = new RawBuilder();
-        for (int i = 0; i < all.size(); i++) {
-            array.put(Integer.toString(i), all.get(i));
+        try (HeldRows<RawDocument> all = HeldRows.documents("$graphLookup", context.with(SpillSpace.NONE));
+                OperatorMemory encoding = new OperatorMemory("$graphLookup", context)) {
+            new GraphLookupRun(stage, context, all).walk(document);
+            RawBuilder array = new RawBuilder();
+            for (int i = 0; i < all.size(); i++) {
+                encoding.hold(OperatorMemory.ENCODING_COPIES
+                        * ((long) array.size() + all.get(i).size()));
+                array.put(Integer.toString(i), all.get(i));
+            }
+            return PathSetting.set(document, stage.as(), array.build());
         }
-        return PathSetting.set(document, stage.as(), array.build());
     }
 
     /** What a document is connected to, in turn; on disk, where memory does not hold it. */
@@ -78,7 +88,9 @@ final class GraphLookupRun {
     }
 
     private void walk(RawDocument document) {
-        walk(Evaluator.evaluate(stage.startWith(), new Scope(document, context)));
+        try (memory) {
+            walk(Evaluator.evaluate(stage.startWith(), new Scope(document, context)));
+        }
     }
 
     private void walk(BsonValue start) {
@@ -91,7 +103,7 @@ final class GraphLookupRun {
         Map<KeyString, BsonValue> frontier = first;
         for (long depth = 0; !frontier.isEmpty() && (stage.depthMax() < 0 || depth <= stage.depthMax()); depth++) {
             context.interruption().check();
-            frontier = step(new BsonArray(List.copyOf(frontier.values())), depth);
+            frontier = expand(frontier, depth);
         }
     }
 
@@ -107,6 +119,7 @@ final class GraphLookupRun {
     /** Keys of where it has been stay in memory. */
     private void keep(KeyString key) {
         keyBytes += key.bytes().length + KEY_OVERHEAD_BYTES;
+        memory.hold(2 * keyBytes);
         if (keyBytes > context.limits().groupBytesMax()) {
             throw QUERY_EXCEEDED_MEMORY_LIMIT_NO_DISK_USE_ALLOWED.because(
                     "$graphLookup has come to so many documents that their keys take more than %d bytes; bound it with"
@@ -115,7 +128,22 @@ final class GraphLookupRun {
         }
     }
 
-    private Map<KeyString, BsonValue> step(BsonArray values, long depth) {
+    /** Queries the frontier in batches that fit into a request, and returns the next frontier. */
+    private Map<KeyString, BsonValue> expand(Map<KeyString, BsonValue> frontier, long depth) {
+        Map<KeyString, BsonValue> next = new LinkedHashMap<>();
+        for (Iterator<BsonValue> values = frontier.values().iterator(); values.hasNext(); ) {
+            BsonArray batch = new BsonArray();
+            ValueSize size = new ValueSize("$graphLookup");
+            while (values.hasNext() && size.bytes() < BATCH_BYTES) {
+                batch.add(values.next());
+                size.add(batch.getLast());
+            }
+            step(batch, depth, next);
+        }
+        return next;
+    }
+
+    private void step(BsonArray values, long depth, Map<KeyString, BsonValue> next) {
         BsonArray conditions = new BsonArray(List.of(JoinValues.filter(stage.connectTo(), values)));
         if (values.contains(BsonNull.VALUE)) {
             conditions.add(new BsonDocument(stage.connectTo().text(), new BsonDocument("$exists", BsonBoolean.TRUE)));
@@ -125,7 +153,7 @@ final class GraphLookupRun {
         }
         BsonValue match = conditions.size() == 1 ? conditions.getFirst() : new BsonDocument("$and", conditions);
         List<RawDocument> pipeline = List.of(RawDocument.of(new BsonDocument("$match", match)));
-        Map<KeyString, BsonValue> next = new LinkedHashMap<>();
+
         try (DocumentStream stream = context.foreign()
                 .read(Optional.of(stage.from()), pipeline, stage.outer().toLet())) {
             for (RawDocument document = stream.next(); document != null; document = stream.next()) {
@@ -133,7 +161,6 @@ final class GraphLookupRun {
                 take(document, depth, next);
             }
         }
-        return next;
     }
 
     private void take(RawDocument document, long depth, Map<KeyString, BsonValue> next) {
@@ -148,7 +175,7 @@ final class GraphLookupRun {
         found.add(
                 stage.depthField().isPresent()
                         ? PathSetting.set(document, stage.depthField().get(), new BsonInt64(depth))
-                        : document);
+                        : document.compact());
         JoinValues.at(document, stage.connectFrom()).forEach(value -> enter(next, value));
     }
 }

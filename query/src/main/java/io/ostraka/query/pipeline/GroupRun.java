@@ -12,11 +12,13 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.DocumentStream;
-import io.ostraka.query.run.HoldingBound;
+import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.sort.KeyedRuns;
+import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,13 +42,26 @@ final class GroupRun implements StageStreams.Held {
             }
             return bytes;
         }
+
+        long heapBytes() {
+            long bytes = 0;
+            for (Accumulator field : fields) {
+                bytes += field.heapBytes();
+            }
+            return bytes;
+        }
     }
 
     private final Stage.Group group;
     private final RunContext context;
     private final Map<KeyString, Member> groups = new LinkedHashMap<>();
     private final KeyedRuns runs;
-    private final HoldingBound bound;
+    private final OperatorMemory memory;
+    /** The spilled bytes of large {@code $push} fields, so that one over the limit fails before it fills the disk. */
+    private final Map<Map.Entry<KeyString, Integer>, ValueSize> spilledPushes = new HashMap<>();
+
+    private long heapBytes;
+    private long largestGroup;
     private long bytes;
     /** The one met last: by an index the same _id comes many times in a row. */
     private Member latest;
@@ -54,8 +69,8 @@ final class GroupRun implements StageStreams.Held {
     GroupRun(Stage.Group group, RunContext context) {
         this.group = group;
         this.context = context;
-        this.runs = new KeyedRuns(context.spill());
-        this.bound = new HoldingBound(context.limits().groupBytesMax(), context.spill());
+        this.runs = new KeyedRuns(context);
+        this.memory = new OperatorMemory("$group", context);
     }
 
     Iterator<RawDocument> run(DocumentStream input) {
@@ -80,6 +95,7 @@ final class GroupRun implements StageStreams.Held {
     }
 
     private void spill() {
+        groups.forEach(this::countSpilledPushes);
         Iterator<Map.Entry<KeyString, Member>> sorted =
                 groups.entrySet().stream().sorted(Map.Entry.comparingByKey()).iterator();
         runs.add(new Iterator<>() {
@@ -95,9 +111,28 @@ final class GroupRun implements StageStreams.Held {
                         entry.getKey().bytes(), partial(entry.getValue()).toByteArray());
             }
         });
+        release();
+        runs.compact();
+    }
+
+    private void countSpilledPushes(KeyString key, Member member) {
+        for (int i = 0; i < member.fields.length; i++) {
+            if (member.fields[i] instanceof CollectingAccumulators.Push push
+                    && push.bytes() > OperatorMemory.STEP_BYTES) {
+                spilledPushes
+                        .computeIfAbsent(Map.entry(key, i), _ -> new ValueSize("$push"))
+                        .grow(push.bytes(), 0);
+            }
+        }
+    }
+
+    private void release() {
         groups.clear();
         latest = null;
         bytes = 0;
+        heapBytes = 0;
+        largestGroup = 0;
+        memory.close();
     }
 
     /** The groups of all runs in the order of their keys: each from what the runs have of it, in their order. */
@@ -117,16 +152,22 @@ final class GroupRun implements StageStreams.Held {
                 byte[] key = next.key();
                 Member member = begun(RawDocument.of(next.value()).get("_id"));
                 while (next != null && Arrays.equals(next.key(), key)) {
-                    combine(member, RawDocument.of(next.value()));
+                    RawDocument partial = RawDocument.of(next.value());
+                    memory.hold(member.heapBytes() + ValueSize.decodedBytes(partial, false));
+                    combine(member, partial);
                     next = rows.hasNext() ? rows.next() : null;
                 }
-                return show(member);
+                memory.hold(member.heapBytes() + OperatorMemory.ENCODING_COPIES * member.bytes());
+                RawDocument result = show(member);
+                memory.hold(result.size());
+                return result;
             }
         };
     }
 
     @Override
     public void close() {
+        release();
         runs.close();
     }
 
@@ -155,6 +196,10 @@ final class GroupRun implements StageStreams.Held {
             member = begun(id);
             groups.put(key, member);
             bytes += 2L * key.bytes().length + GROUP_OVERHEAD_BYTES + member.bytes();
+            heapBytes += new ValueSize("$group").add(id).heapBytes()
+                    + key.bytes().length
+                    + GROUP_OVERHEAD_BYTES
+                    + member.heapBytes();
         }
         return member;
     }
@@ -163,11 +208,12 @@ final class GroupRun implements StageStreams.Held {
         Scope scope = new Scope(document, context);
         BsonValue id = key(scope);
         Member member = member(Values.isMissing(id) ? BsonNull.VALUE : id);
-        long before = member.bytes();
+        bytes -= member.bytes();
+        heapBytes -= member.heapBytes();
         for (int i = 0; i < member.fields.length; i++) {
             Accumulating.add(group.fields().get(i), member.fields[i], document, scope);
         }
-        grow(member.bytes() - before);
+        account(member);
     }
 
     private BsonValue key(Scope scope) {
@@ -185,9 +231,13 @@ final class GroupRun implements StageStreams.Held {
             throw notPartial();
         }
         Member member = member(id);
-        long before = member.bytes();
+        bytes -= member.bytes();
+        heapBytes -= member.heapBytes();
+        if (partial.size() > OperatorMemory.STEP_BYTES) {
+            memory.hold(heapBytes + member.heapBytes() + ValueSize.decodedBytes(partial, false));
+        }
         combine(member, partial);
-        grow(member.bytes() - before);
+        account(member);
     }
 
     private void combine(Member member, RawDocument partial) {
@@ -208,9 +258,13 @@ final class GroupRun implements StageStreams.Held {
         return BAD_VALUE.because("the second half of a $group was given documents that no first half made");
     }
 
-    private void grow(long more) {
-        bytes += more;
-        if (bound.isReached(bytes)) {
+    private void account(Member member) {
+        long own = member.bytes();
+        bytes += own;
+        heapBytes += member.heapBytes();
+        largestGroup = Math.max(largestGroup, own);
+        if (bytes > context.limits().groupBytesMax()
+                || memory.mustSpill(heapBytes + OperatorMemory.ENCODING_COPIES * largestGroup)) {
             if (context.spill().isThere()) {
                 spill();
                 return;

@@ -4,18 +4,17 @@ import static io.ostraka.core.error.ErrorCode.QUERY_EXCEEDED_MEMORY_LIMIT_NO_DIS
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.query.run.HoldingBound;
+import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.SpillSpace;
 import io.ostraka.query.sort.SpillForm;
+import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.RandomAccess;
-import org.bson.BsonArray;
-import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
@@ -37,37 +36,39 @@ final class HeldRows<T> extends AbstractList<T> implements RandomAccess, AutoClo
     private final long bytesMax;
     private final Form<T> form;
     private final SpillSpace space;
-    private final HoldingBound bound;
+    private final OperatorMemory memory;
     private final List<T> held = new ArrayList<>();
     private SpillSpace.Rows rows;
     private long[] places = new long[0];
     private int spilled;
     private long bytes;
 
-    private HeldRows(String stage, long bytesMax, Form<T> form, SpillSpace space) {
+    private HeldRows(String stage, long bytesMax, Form<T> form, RunContext context) {
         this.stage = stage;
         this.bytesMax = bytesMax;
         this.form = form;
-        this.space = space;
-        this.bound = new HoldingBound(bytesMax, space);
+        this.space = context.spill();
+        this.memory = new OperatorMemory(stage, context);
     }
 
     /** @param stage its name, for who is told that they do not fit */
     static HeldRows<RawDocument> documents(String stage, RunContext context) {
-        return new HeldRows<>(stage, context.limits().sortBytesMax(), DocumentForm.INSTANCE, context.spill());
+        return new HeldRows<>(stage, context.limits().sortBytesMax(), DocumentForm.INSTANCE, context);
     }
 
     /** @param share how many such lists there are at once, which share the bound */
     static HeldRows<BsonValue> values(String stage, RunContext context, int share) {
-        return new HeldRows<>(stage, context.limits().sortBytesMax() / share, ValueForm.INSTANCE, context.spill());
+        return new HeldRows<>(stage, context.limits().sortBytesMax() / share, ValueForm.INSTANCE, context);
     }
 
     /** @throws io.ostraka.core.error.CommandException 292 past the bound, where nothing can go to disk */
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public boolean add(T row) {
         if (rows == null) {
-            bytes += form.bytes(row) + OVERHEAD_BYTES;
-            if (!bound.isReached(bytes)) {
+            // Equal windows share one result.
+            bytes += (!held.isEmpty() && held.getLast() == row ? 0 : form.bytes(row)) + OVERHEAD_BYTES;
+            if (bytes <= bytesMax && !memory.mustSpill(bytes)) {
                 return held.add(row);
             }
             if (!space.isThere()) {
@@ -100,8 +101,11 @@ final class HeldRows<T> extends AbstractList<T> implements RandomAccess, AutoClo
 
     @Override
     public void close() {
+        held.clear();
+        memory.close();
         if (rows != null) {
             rows.close();
+            rows = null;
         }
     }
 
@@ -128,14 +132,9 @@ final class HeldRows<T> extends AbstractList<T> implements RandomAccess, AutoClo
     private enum ValueForm implements Form<BsonValue> {
         INSTANCE;
 
-        /** Elements of arrays are weighed as references: windows that overlap share them. */
         @Override
         public long bytes(BsonValue value) {
-            return switch (value) {
-                case BsonArray array -> 8L * array.size();
-                case BsonString text -> text.getValue().length();
-                default -> 0;
-            };
+            return new ValueSize("$setWindowFields").add(value).heapBytes();
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.index.IndexField;
 import io.ostraka.query.index.IndexKeys;
 import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,6 +30,9 @@ import org.bson.BsonValue;
  */
 final class LookupAhead implements DocumentStream {
     private static final int DOCUMENTS_MAX = 1_000;
+    /** A batch of up to this many documents reserves no memory in advance. */
+    private static final int FEW_DOCUMENTS = 16;
+
     private static final long BYTES_ENOUGH = 4 << 20;
     /** What is held of the other collection; where more belongs to a batch, each of its documents is looked up alone. */
     private static final long FOUND_BYTES_MAX = 16 << 20;
@@ -41,6 +45,7 @@ final class LookupAhead implements DocumentStream {
     private final DocumentStream input;
     private final RunContext context;
     private final Deque<Waiting> ahead = new ArrayDeque<>();
+    private final OperatorMemory memory;
     private Waiting current;
     private int documents = 1;
 
@@ -66,6 +71,7 @@ final class LookupAhead implements DocumentStream {
     private LookupAhead(
             String from, Stage.Equality equality, BsonDocument let, DocumentStream input, RunContext context) {
         this.from = from;
+        this.memory = new OperatorMemory("$lookup", context);
         this.equality = equality;
         this.let = let;
         this.input = input;
@@ -90,8 +96,12 @@ final class LookupAhead implements DocumentStream {
     @Override
     public RawDocument next() {
         if (ahead.isEmpty()) {
-            input.batch(documents, BYTES_ENOUGH).forEach(document -> ahead.add(new Waiting(document)));
-            if (ahead.size() > 1) {
+            boolean roomy = documents > FEW_DOCUMENTS && memory.tryHold(BYTES_ENOUGH);
+            input.batch(documents, roomy ? BYTES_ENOUGH : OperatorMemory.STEP_BYTES)
+                    .forEach(document -> ahead.add(new Waiting(document)));
+            if (!memory.tryHold(waitingBytes())) {
+                documents = 1;
+            } else if (ahead.size() > 1) {
                 look();
             }
             documents = Math.min(DOCUMENTS_MAX, documents * 2);
@@ -103,6 +113,10 @@ final class LookupAhead implements DocumentStream {
     /** What belongs to the document given last, if it is known by now. */
     Optional<List<RawDocument>> found() {
         return Optional.ofNullable(current.found);
+    }
+
+    private long waitingBytes() {
+        return ahead.stream().mapToLong(each -> each.document.size()).sum();
     }
 
     private void look() {
@@ -137,6 +151,7 @@ final class LookupAhead implements DocumentStream {
         BsonDocument match = new BsonDocument(equality.foreign().text(), new BsonDocument("$in", values));
         List<RawDocument> pipeline = List.of(RawDocument.of(new BsonDocument("$match", match)));
         long bytes = 0;
+        long waiting = waitingBytes();
         int count = 0;
         try (DocumentStream stream = context.foreign().read(Optional.of(from), pipeline, let)) {
             for (RawDocument next = stream.next(); next != null; next = stream.next()) {
@@ -144,13 +159,16 @@ final class LookupAhead implements DocumentStream {
                 RawDocument document = next.compact();
                 int number = ++count;
                 bytes += document.size();
-                if (bytes > FOUND_BYTES_MAX) {
+                if (bytes > FOUND_BYTES_MAX || !memory.tryHold(waiting + bytes)) {
                     return false;
                 }
                 for (KeyString key : keys.of(document).keys()) {
-                    wanted.getOrDefault(key, List.of()).forEach(each -> each.take(document, number));
+                    Collection<Waiting> takers = wanted.getOrDefault(key, List.of());
+                    bytes += (long) Integer.BYTES * takers.size();
+                    takers.forEach(each -> each.take(document, number));
                 }
                 if (!withoutValue.isEmpty() && hasNothing.test(document)) {
+                    bytes += (long) Integer.BYTES * withoutValue.size();
                     withoutValue.forEach(each -> each.take(document, number));
                 }
             }
@@ -175,6 +193,7 @@ final class LookupAhead implements DocumentStream {
 
     @Override
     public void close() {
+        memory.close();
         input.close();
     }
 }

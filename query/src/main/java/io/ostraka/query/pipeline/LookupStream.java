@@ -7,7 +7,9 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.value.ValueSize;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,7 +20,7 @@ import org.bson.BsonValue;
 
 /** {@code $lookup}: each document with an array of the other collection's that belong to it. */
 final class LookupStream implements DocumentStream {
-    private static final int DOCUMENT_BYTES_MAX = 16 << 20;
+    private final OperatorMemory memory;
 
     private final Stage.Lookup stage;
     private final Optional<LookupAhead> ahead;
@@ -29,6 +31,7 @@ final class LookupStream implements DocumentStream {
 
     LookupStream(Stage.Lookup stage, DocumentStream input, RunContext context) {
         this.stage = stage;
+        this.memory = new OperatorMemory("$lookup", context);
         this.context = context;
         ahead = LookupAhead.of(stage, input, context);
         this.input = ahead.isPresent() ? ahead.get() : input;
@@ -46,7 +49,9 @@ final class LookupStream implements DocumentStream {
             return null;
         }
         context.interruption().check();
-        return PathSetting.set(document, stage.as(), joined(document));
+        RawDocument result = PathSetting.set(document, stage.as(), joined(document));
+        memory.hold(sameForAll == null ? 0 : sameForAll.size());
+        return result;
     }
 
     private RawDocument joined(RawDocument document) {
@@ -98,12 +103,13 @@ final class LookupStream implements DocumentStream {
         try (DocumentStream stream = open(document)) {
             for (RawDocument next = stream.next(); next != null; next = stream.next()) {
                 context.interruption().check();
+                memory.hold(OperatorMemory.ENCODING_COPIES * ((long) found.size() + next.size()));
                 found.put(Integer.toString(at++), next);
-                if (found.size() > DOCUMENT_BYTES_MAX) {
+                if (found.size() > ValueSize.MAX_BYTES) {
                     throw LOOKUP_TOO_BIG.because(
                             "Total size of documents in %s matching pipeline's $lookup stage exceeds maximum document"
                                     + " size of %d bytes",
-                            stage.from().orElse("$documents"), DOCUMENT_BYTES_MAX);
+                            stage.from().orElse("$documents"), ValueSize.MAX_BYTES);
                 }
             }
         }
@@ -117,7 +123,8 @@ final class LookupStream implements DocumentStream {
 
     @Override
     public void close() {
-        try (input) {
+        try (input;
+                memory) {
             if (heldForAll != null) {
                 heldForAll.close();
             }

@@ -38,7 +38,7 @@ final class PartitionSort implements StageStreams.Held {
         this.partition = partition;
         this.order = order;
         this.context = context;
-        this.sort = new BoundedSort<>(0, context.limits().sortBytesMax(), ItemForm.INSTANCE, context.spill());
+        this.sort = new BoundedSort<>(0, ItemForm.INSTANCE, context);
     }
 
     /** The partitions, each until the next is asked for. */

@@ -11,14 +11,19 @@ import org.bson.BsonValue;
 final class PickingAccumulators {
     private PickingAccumulators() {}
 
-    static final class First implements Accumulator {
+    static final class First extends RetainingAccumulator {
         private BsonValue value = BsonNull.VALUE;
         private boolean any;
+
+        First() {
+            super("$first");
+        }
 
         @Override
         public void add(BsonValue next) {
             if (!any) {
                 value = Values.isMissing(next) ? BsonNull.VALUE : next;
+                size.clear().add(value);
                 any = true;
             }
         }
@@ -41,12 +46,17 @@ final class PickingAccumulators {
         }
     }
 
-    static final class Last implements Accumulator {
+    static final class Last extends RetainingAccumulator {
         private BsonValue value = BsonNull.VALUE;
+
+        Last() {
+            super("$last");
+        }
 
         @Override
         public void add(BsonValue next) {
             value = Values.isMissing(next) ? BsonNull.VALUE : next;
+            size.clear().add(value);
         }
 
         @Override
@@ -61,17 +71,18 @@ final class PickingAccumulators {
 
         @Override
         public void combine(BsonDocument partial) {
-            value = partial.get("v");
+            add(partial.get("v"));
         }
     }
 
     /** Null and missing values do not count. */
-    static final class Extreme implements Accumulator {
+    static final class Extreme extends RetainingAccumulator {
         private final boolean greatest;
         private final Collation collation;
         private BsonValue value = BsonNull.VALUE;
 
         Extreme(boolean greatest, Collation collation) {
+            super(greatest ? "$max" : "$min");
             this.collation = collation;
             this.greatest = greatest;
         }
@@ -84,6 +95,7 @@ final class PickingAccumulators {
             int order = value.isNull() ? 0 : collation.order().compare(next, value);
             if (value.isNull() || (greatest ? order > 0 : order < 0)) {
                 value = next;
+                size.clear().add(value);
             }
         }
 

@@ -1,6 +1,5 @@
 package io.ostraka.query.pipeline;
 
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
@@ -8,6 +7,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.PriorityQueue;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
@@ -19,7 +19,7 @@ import org.bson.BsonValue;
  * Keeps the first or the last few by a key. Values come as {@code [key, value]}, or are their own key. Of equal keys
  * those that came first are before the others.
  */
-final class RankingAccumulator implements Accumulator {
+final class RankingAccumulator extends RetainingAccumulator {
     /** Which are kept, and what shows them. */
     enum Shape {
         TOP(false, false, false),
@@ -38,7 +38,7 @@ final class RankingAccumulator implements Accumulator {
         }
     }
 
-    private record Ranked(byte[] key, long arrival, BsonValue value, long bytes) {}
+    private record Ranked(byte[] key, long arrival, BsonValue value) {}
 
     private final Shape shape;
     private final long count;
@@ -47,10 +47,10 @@ final class RankingAccumulator implements Accumulator {
     private final Comparator<Ranked> shown;
     private final PriorityQueue<Ranked> kept;
     private long arrived;
-    private long bytes = 64;
 
     /** @param single whether the one that is kept is shown itself, not in an array */
     RankingAccumulator(Shape shape, long count, boolean single, Collation collation) {
+        super("$" + shape.name().toLowerCase(Locale.ROOT) + (single ? "" : "N"));
         this.collation = collation;
         this.shape = shape;
         this.count = count;
@@ -72,12 +72,12 @@ final class RankingAccumulator implements Accumulator {
     }
 
     private void take(byte[] key, BsonValue value) {
-        Ranked ranked = new Ranked(
-                key, arrived++, value, key.length + 96L + RawCursor.of(value).elementSize());
+        Ranked ranked = new Ranked(key, arrived++, value);
         kept.add(ranked);
-        bytes += ranked.bytes;
+        size.add(value).grow(key.length, ENTRY_BYTES);
         if (kept.size() > count) {
-            bytes -= kept.remove().bytes;
+            Ranked dropped = kept.remove();
+            size.grow(-dropped.key.length, -ENTRY_BYTES).remove(dropped.value);
         }
     }
 
@@ -116,10 +116,5 @@ final class RankingAccumulator implements Accumulator {
         List<BsonValue> pair = new ArrayList<>();
         Collections.addAll(pair, new BsonBinary(key), there);
         return new BsonArray(pair);
-    }
-
-    @Override
-    public long bytes() {
-        return bytes;
     }
 }

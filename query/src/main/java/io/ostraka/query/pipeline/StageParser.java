@@ -120,9 +120,7 @@ final class StageParser {
     private StageParser() {}
 
     private static List<Stage> fromOutside(String name, BsonValue argument, Variables variables) {
-        if (name.equals("$indexStats") && !argument.equals(new BsonDocument())) {
-            throw location(28803, "The $indexStats stage specification must be an empty object");
-        }
+
         return List.of(new Stage.FromOutside(name, argument));
     }
 

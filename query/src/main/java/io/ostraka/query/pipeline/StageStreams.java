@@ -16,11 +16,12 @@ import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.projection.Projector;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.Metadata;
+import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.sort.BoundedSort;
 import io.ostraka.query.sort.SpillForm;
+import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -51,14 +52,13 @@ final class StageStreams {
                 yield mapping(input, projector::apply);
             }
             case Stage.ReplaceRoot root -> mapping(input, document -> newRoot(root, document, context));
-            case Stage.Unwind unwind -> new UnwindStream(unwind, input);
+            case Stage.Unwind unwind -> new UnwindStream(unwind, input, () -> false, context);
             case Stage.Group group -> {
                 GroupRun run = new GroupRun(group, context);
                 yield later(input, () -> run.run(input), run);
             }
             case Stage.Sort(var by, var limit) -> {
-                BoundedSort<RawDocument> sort = new BoundedSort<>(
-                        limit, context.limits().sortBytesMax(), DocumentForm.INSTANCE, context.spill());
+                BoundedSort<RawDocument> sort = new BoundedSort<>(limit, DocumentForm.INSTANCE, context);
                 yield later(
                         input,
                         () -> {
@@ -66,14 +66,16 @@ final class StageStreams {
                                     input,
                                     context,
                                     document -> sort.add(
-                                            by.keyOf(document, context.collation()), document, document.size()));
+                                            by.keyOf(document, context.collation()),
+                                            document.compact(),
+                                            document.size()));
                             return sort.inOrder();
                         },
                         sort);
             }
             case Stage.Limit(var count) -> limiting(input, count);
             case Stage.Skip(var count) -> skipping(input, count);
-            case Stage.Sample sample -> later(input, () -> sample(input, sample, context));
+            case Stage.Sample sample -> sampling(input, sample, context);
             case Stage.FromOutside _ -> input;
             case Stage.BucketAuto auto -> {
                 BucketAutoRun run = new BucketAutoRun(auto, context);
@@ -109,7 +111,7 @@ final class StageStreams {
                         document -> Metadata.SORT_KEY.withArray(document, by.valuesOf(document, context.collation())));
             case Stage.Untold _ -> mapping(input, Metadata::without);
             case Stage.GeoNear near -> mapping(input, document -> GeoNearRun.told(near, document));
-            case Stage.Documents documents -> later(input, () -> documents(documents, context));
+            case Stage.Documents documents -> literalDocuments(documents, input, context);
         };
     }
 
@@ -195,12 +197,7 @@ final class StageStreams {
         };
     }
 
-    /** A stage that must see all its input first, when it is first pulled. */
-    private static DocumentStream later(DocumentStream input, Supplier<Iterator<RawDocument>> all) {
-        return later(input, all, () -> {});
-    }
-
-    /** Such a stage that holds something, given back when the stream is closed. */
+    /** A blocking stage, which reads all its input when it is first pulled and releases {@code held} at its end. */
     private static DocumentStream later(DocumentStream input, Supplier<Iterator<RawDocument>> all, Held held) {
         return new Over(input) {
             private Iterator<RawDocument> iterator;
@@ -210,7 +207,13 @@ final class StageStreams {
                 if (iterator == null) {
                     iterator = all.get();
                 }
-                return iterator.hasNext() ? iterator.next() : null;
+                if (iterator.hasNext()) {
+                    return iterator.next();
+                }
+                // Later stages may need the memory long before the cursor is closed.
+                iterator = Collections.emptyIterator();
+                held.close();
+                return null;
             }
 
             @Override
@@ -226,7 +229,7 @@ final class StageStreams {
         return later(input, all, (Held) sort::close);
     }
 
-    /** What a stage holds until it is closed. */
+    /** The memory and files that a stage holds. Closing is idempotent. */
     @FunctionalInterface
     interface Held extends AutoCloseable {
         @Override
@@ -287,16 +290,28 @@ final class StageStreams {
                             + " value: '%s'. Input document: %s",
                     Values.show(value), Values.typeName(value), Values.show(document.toBson()));
         }
-        return RawDocument.of(value.asDocument());
+        try (OperatorMemory memory = new OperatorMemory("$replaceRoot", context)) {
+            ValueSize size = new ValueSize("$replaceRoot").add(value);
+            memory.hold(size.heapBytes() + OperatorMemory.ENCODING_COPIES * size.bytes());
+            return RawDocument.of(value.asDocument());
+        }
+    }
+
+    private static DocumentStream sampling(DocumentStream input, Stage.Sample sample, RunContext context) {
+        BoundedSort<RawDocument> lots = new BoundedSort<>(sample.count(), DocumentForm.INSTANCE, context);
+        DocumentStream winners = later(input, () -> sample(input, sample, lots, context), lots);
+        boolean wrapped =
+                sample.part() == Stage.Group.Part.COMBINE || sample.tells() && sample.part() == Stage.Group.Part.WHOLE;
+        return wrapped ? mapping(winners, winner -> unwrap(winner, sample.tells())) : winners;
     }
 
     /** Each document draws a lot, here or where it came from, and the smallest lots win: all have the same chance. */
-    private static Iterator<RawDocument> sample(DocumentStream input, Stage.Sample sample, RunContext context) {
+    private static Iterator<RawDocument> sample(
+            DocumentStream input, Stage.Sample sample, BoundedSort<RawDocument> lots, RunContext context) {
         if (sample.count() == 0) {
             return Collections.emptyIterator();
         }
-        BoundedSort<RawDocument> lots =
-                new BoundedSort<>(sample.count(), context.limits().sortBytesMax());
+
         boolean drawn = sample.part() == Stage.Group.Part.COMBINE;
         boolean keepsLot = sample.part() == Stage.Group.Part.PARTIAL || sample.tells() && !drawn;
         forEach(input, context, document -> {
@@ -313,28 +328,29 @@ final class StageStreams {
                         .put(DRAWN, document)
                         .build();
             }
-            lots.add(KeyString.of(lot), kept, kept.size());
+            lots.add(KeyString.of(lot), kept.compact(), kept.size());
         });
-        Iterator<RawDocument> winners = lots.inOrder();
-        boolean unwraps = drawn || keepsLot && sample.part() == Stage.Group.Part.WHOLE;
-        return unwraps ? unwrapped(winners, sample.tells()) : winners;
+        return lots.inOrder();
     }
 
-    private static Iterator<RawDocument> unwrapped(Iterator<RawDocument> winners, boolean tells) {
-        List<RawDocument> documents = new ArrayList<>();
-        winners.forEachRemaining(winner -> {
-            RawDocument document = winner.find(DRAWN).document().compact();
-            documents.add(tells ? Metadata.RAND_VAL.with(document, Values.toDouble(winner.get(LOT))) : document);
-        });
-        return documents.iterator();
+    private static RawDocument unwrap(RawDocument winner, boolean tells) {
+        RawDocument document = winner.find(DRAWN).document().compact();
+        return tells ? Metadata.RAND_VAL.with(document, Values.toDouble(winner.get(LOT))) : document;
     }
 
-    private static Iterator<RawDocument> documents(Stage.Documents documents, RunContext context) {
+    private static DocumentStream literalDocuments(Stage.Documents stage, DocumentStream input, RunContext context) {
+        OperatorMemory memory = new OperatorMemory("$documents", context);
+        return later(input, () -> documents(stage, memory, context), memory::close);
+    }
+
+    private static Iterator<RawDocument> documents(
+            Stage.Documents documents, OperatorMemory memory, RunContext context) {
         BsonValue value = Evaluator.evaluate(documents.documents(), new Scope(RawDocument.EMPTY, context));
         if (!value.isArray() || !value.asArray().stream().allMatch(BsonValue::isDocument)) {
             throw (value.isArray() ? NEW_ROOT_NOT_OBJECT : DOCUMENTS_NOT_OBJECTS)
                     .because("$documents needs an array of objects, not %s", Values.show(value));
         }
+        memory.hold(new ValueSize("$documents").add(value).heapBytes());
         return value.asArray().stream()
                 .map(each -> RawDocument.of(each.asDocument()))
                 .iterator();

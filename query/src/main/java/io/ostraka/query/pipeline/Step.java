@@ -54,6 +54,6 @@ record Step(Stage stage, Optional<Stage.Unwind> unwinding) {
                         context);
             default -> throw new IllegalStateException("only joins are unwound as they run");
         };
-        return new UnwindStream(unwinding.get(), join, join::goesOn);
+        return new UnwindStream(unwinding.get(), join, join::goesOn, context);
     }
 }

@@ -5,6 +5,8 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.OperatorMemory;
+import io.ostraka.query.run.RunContext;
 import java.util.function.BooleanSupplier;
 import org.bson.BsonInt64;
 import org.bson.BsonNull;
@@ -12,20 +14,22 @@ import org.bson.BsonValue;
 
 /** One document per element of an array. What is no array counts as its only element. */
 final class UnwindStream implements DocumentStream {
+    private static final int CHECK_INTERVAL = 64;
+
     private final Stage.Unwind unwind;
     private final DocumentStream input;
     private final BooleanSupplier goesOn;
+    private final RunContext context;
+    private final OperatorMemory memory;
     private RawDocument document;
     private RawCursor elements;
     private long position;
     private int arrayBytes;
 
-    UnwindStream(Stage.Unwind unwind, DocumentStream input) {
-        this(unwind, input, () -> false);
-    }
-
     /** @param goesOn whether the array of the last document belongs behind that of the one before */
-    UnwindStream(Stage.Unwind unwind, DocumentStream input, BooleanSupplier goesOn) {
+    UnwindStream(Stage.Unwind unwind, DocumentStream input, BooleanSupplier goesOn, RunContext context) {
+        this.context = context;
+        this.memory = new OperatorMemory("$unwind", context);
         this.goesOn = goesOn;
         this.unwind = unwind;
         this.input = input;
@@ -36,10 +40,15 @@ final class UnwindStream implements DocumentStream {
         while (true) {
             if (elements != null) {
                 if (elements.next()) {
+                    if (position % CHECK_INTERVAL == 0) {
+                        context.interruption().check();
+                    }
                     return numbered(replaced(document, 0, elements), new BsonInt64(position++));
                 }
                 elements = null;
             }
+            document = null;
+            memory.close();
             document = input.next();
             if (document == null) {
                 return null;
@@ -53,6 +62,7 @@ final class UnwindStream implements DocumentStream {
             } else if (!found.isArray()) {
                 return numbered(document, BsonNull.VALUE);
             } else if (!found.document().isEmpty()) {
+                memory.hold(document.size());
                 elements = found.document().cursor();
                 position = goesOn.getAsBoolean() ? position : 0;
             } else if (unwind.keepsEmpty()) {
@@ -87,6 +97,7 @@ final class UnwindStream implements DocumentStream {
 
     @Override
     public void close() {
+        memory.close();
         input.close();
     }
 }

@@ -6,6 +6,7 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.sort.SortPattern;
 import io.ostraka.query.value.Values;
@@ -14,6 +15,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.bson.BsonArray;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
 
@@ -120,12 +122,18 @@ final class WindowRun implements StageStreams.Held {
         boolean isSmall = accumulator.isSmall();
         int from = 0;
         int taken = 0;
-        try (MovingWindow moving = new MovingWindow(partition, over.accumulated(), context)) {
+        BsonValue result = Values.MISSING;
+        try (OperatorMemory memory = new OperatorMemory(NAME, context);
+                MovingWindow moving = new MovingWindow(partition, over.accumulated(), context)) {
             for (int i = 0; i < partition.size(); i++) {
                 context.interruption().check();
                 places.moveTo(i);
                 if (places.from() != from && isSmall && places.to() - places.from() > SHORT_WINDOW) {
                     values.accept(moving.result(places.from(), places.to()));
+                    continue;
+                }
+                if (!Values.isMissing(result) && places.from() == from && places.to() == taken) {
+                    values.accept(result);
                     continue;
                 }
                 if (places.from() != from) {
@@ -136,9 +144,16 @@ final class WindowRun implements StageStreams.Held {
                 for (; taken < places.to(); taken++) {
                     RawDocument document = partition.get(taken);
                     Accumulating.add(over.accumulated(), accumulator, document, new Scope(document, context));
+                    memory.hold(accumulator.peakBytes());
                 }
-                BsonValue result = over.window().slides() ? accumulator.slidingResult() : accumulator.result();
-                values.accept(result.isArray() ? new org.bson.BsonArray(List.copyOf(result.asArray())) : result);
+                result = over.window().slides() ? accumulator.slidingResult() : accumulator.result();
+                // The accumulator continues to modify the container that it returned.
+                if (result.isArray()) {
+                    result = new BsonArray(result.asArray());
+                } else if (result.isDocument()) {
+                    result = result.asDocument().clone();
+                }
+                values.accept(result);
             }
         }
     }
@@ -148,6 +163,7 @@ final class WindowRun implements StageStreams.Held {
         long rank = 0;
         long dense = 0;
         for (int i = 0; i < partition.size(); i++) {
+            context.interruption().check();
             KeyString key = stage.order().keyOf(partition.get(i), context.collation());
             if (!key.equals(last)) {
                 rank = i + 1L;
@@ -165,6 +181,7 @@ final class WindowRun implements StageStreams.Held {
 
     private void shift(List<RawDocument> partition, Stage.WindowFields.Shift shift, Consumer<BsonValue> values) {
         for (int i = 0; i < partition.size(); i++) {
+            context.interruption().check();
             long at = i + shift.by();
             boolean there = at >= 0 && at < partition.size();
             BsonValue value = there

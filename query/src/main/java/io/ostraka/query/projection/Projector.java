@@ -16,12 +16,10 @@ import io.ostraka.query.projection.Projection.Mode;
 import io.ostraka.query.projection.Projection.Node;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.query.value.Values;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
-import org.bson.BsonValue;
 
 /** A projection made ready. Copies raw elements; decodes only what expressions name. Safe for many threads. */
 public final class Projector {
@@ -162,7 +160,7 @@ public final class Projector {
             switch (node) {
                 case Projection.Keep _, Projection.Positional _ -> out.element(element);
                 case Projection.Drop _ -> {}
-                case Projection.Computed(var expression) -> computed(name, Evaluator.evaluate(expression, scope));
+                case Projection.Computed(var expression) -> Evaluator.appendTo(out, name, expression, scope);
                 case Projection.Slice slice -> slice(name, element, slice);
                 case Projection.FirstMatch _ -> firstMatch(name, element, matchers.get(node));
 
@@ -170,15 +168,9 @@ public final class Projector {
             }
         }
 
-        private void computed(String name, BsonValue value) {
-            if (!Values.isMissing(value)) {
-                out.put(name, value);
-            }
-        }
-
         private void putMissing(String name, Node node) {
             switch (node) {
-                case Projection.Computed(var expression) -> computed(name, Evaluator.evaluate(expression, scope));
+                case Projection.Computed(var expression) -> Evaluator.appendTo(out, name, expression, scope);
                 case Branch below -> {
                     if (computes(below)) {
                         out.openDocument(name);

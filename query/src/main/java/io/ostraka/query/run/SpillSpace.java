@@ -28,11 +28,6 @@ public interface SpillSpace {
         return true;
     }
 
-    /** Whether the process has little memory left, so that what can go to disk had better go now. */
-    default boolean isMemoryShort() {
-        return false;
-    }
-
     /**
      * Begins a run.
      *

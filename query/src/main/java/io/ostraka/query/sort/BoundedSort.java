@@ -3,8 +3,8 @@ package io.ostraka.query.sort;
 import static io.ostraka.core.error.ErrorCode.QUERY_EXCEEDED_MEMORY_LIMIT_NO_DISK_USE_ALLOWED;
 
 import io.ostraka.core.key.KeyString;
-import io.ostraka.query.run.HoldingBound;
-import io.ostraka.query.run.SpillSpace;
+import io.ostraka.query.run.OperatorMemory;
+import io.ostraka.query.run.RunContext;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import java.util.PriorityQueue;
 
 /**
@@ -24,6 +23,8 @@ import java.util.PriorityQueue;
  */
 public final class BoundedSort<T> implements AutoCloseable {
     private static final int ITEM_OVERHEAD_BYTES = 64;
+    /** Heap per item that does not count towards the limit of a sort. */
+    private static final int OBJECT_HEADER_BYTES = 112;
 
     /** @param prefix of the key: most comparisons end there, without a look at the key's bytes elsewhere in memory */
     private record Item<T>(KeyString key, long prefix, long arrival, T value, int bytes)
@@ -69,37 +70,23 @@ public final class BoundedSort<T> implements AutoCloseable {
 
     private final long limit;
     private final long bytesMax;
-    private final Optional<SpillForm<T>> form;
+    private final SpillForm<T> form;
     private final KeyedRuns runs;
     private final boolean spills;
-    private final HoldingBound bound;
-    private final List<Item<T>> all = new ArrayList<>();
+    private final OperatorMemory memory;
+    private final ArrayList<Item<T>> all = new ArrayList<>();
     private final PriorityQueue<Item<T>> first = new PriorityQueue<>(Collections.reverseOrder());
     private long arrived;
     private long bytes;
 
-    /**
-     * A sort in memory alone.
-     *
-     * @param limit how many of the first are wanted; 0 for all
-     * @param bytesMax how many bytes may be held
-     */
-    public BoundedSort(long limit, long bytesMax) {
-        this(limit, bytesMax, Optional.empty(), SpillSpace.NONE);
-    }
-
-    /** A sort that goes on on disk, where there is space. */
-    public BoundedSort(long limit, long bytesMax, SpillForm<T> form, SpillSpace space) {
-        this(limit, bytesMax, Optional.of(form), space);
-    }
-
-    private BoundedSort(long limit, long bytesMax, Optional<SpillForm<T>> form, SpillSpace space) {
+    /** Creates a sort that returns the first {@code limit} items, or all if the limit is 0. */
+    public BoundedSort(long limit, SpillForm<T> form, RunContext context) {
         this.limit = limit;
-        this.bytesMax = bytesMax;
         this.form = form;
-        this.runs = new KeyedRuns(space);
-        this.spills = form.isPresent() && space.isThere();
-        this.bound = new HoldingBound(bytesMax, space);
+        bytesMax = context.limits().sortBytesMax();
+        runs = new KeyedRuns(context);
+        spills = context.spill().isThere();
+        memory = new OperatorMemory("Sort", context);
     }
 
     /**
@@ -124,7 +111,7 @@ public final class BoundedSort<T> implements AutoCloseable {
         } else {
             all.add(item);
         }
-        if (bound.isReached(bytes)) {
+        if (bytes > bytesMax || memory.mustSpill(bytes + (long) OBJECT_HEADER_BYTES * (all.size() + first.size()))) {
             if (!spills) {
                 throw QUERY_EXCEEDED_MEMORY_LIMIT_NO_DISK_USE_ALLOWED.because(
                         "Sort exceeded memory limit of %d bytes, but did not opt in to external sorting. Sort by an index"
@@ -150,11 +137,19 @@ public final class BoundedSort<T> implements AutoCloseable {
             @Override
             public KeyedRuns.Row next() {
                 Item<T> item = items.next();
-                return new KeyedRuns.Row(item.key.bytes(), form.orElseThrow().encode(item.value));
+                return new KeyedRuns.Row(item.key.bytes(), form.encode(item.value));
             }
         });
+        release();
+        runs.compact();
+    }
+
+    private void release() {
         all.clear();
+        all.trimToSize();
+        first.clear();
         bytes = 0;
+        memory.close();
     }
 
     /** Everything in order. Nothing more is taken in; what is on disk stays until the sort is closed. */
@@ -191,13 +186,14 @@ public final class BoundedSort<T> implements AutoCloseable {
             @Override
             public T next() {
                 given++;
-                return form.orElseThrow().decode(rows.next().value());
+                return form.decode(rows.next().value());
             }
         };
     }
 
     @Override
     public void close() {
+        release();
         runs.close();
     }
 }

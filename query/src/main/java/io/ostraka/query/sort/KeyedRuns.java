@@ -1,5 +1,7 @@
 package io.ostraka.query.sort;
 
+import io.ostraka.query.run.OperatorMemory;
+import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.SpillSpace;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -7,6 +9,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.PriorityQueue;
 
 /**
@@ -23,11 +26,19 @@ public final class KeyedRuns implements AutoCloseable {
                     (Head head) -> head.row.key, Arrays::compareUnsigned)
             .thenComparingInt(Head::run);
 
-    private final SpillSpace space;
-    private final List<SpillSpace.Run> runs = new ArrayList<>();
+    /** Each open run holds a file and a read buffer, so this many runs of one level are merged into one. */
+    static final int FAN_IN = 16;
 
-    public KeyedRuns(SpillSpace space) {
-        this.space = space;
+    /** A run on disk. Its level counts the merges that produced it. */
+    private record Run(SpillSpace.Run rows, int largestRow, int level) {}
+
+    private final RunContext context;
+    private final OperatorMemory memory;
+    private final List<Run> runs = new ArrayList<>();
+
+    public KeyedRuns(RunContext context) {
+        this.context = context;
+        this.memory = new OperatorMemory("Merging spilled data", context);
     }
 
     public boolean isEmpty() {
@@ -36,24 +47,63 @@ public final class KeyedRuns implements AutoCloseable {
 
     /** Writes a run of rows that come in the order of their keys. */
     public void add(Iterator<Row> sorted) {
-        try (SpillSpace.Writer writer = space.begin()) {
+        runs.add(write(sorted, 0));
+    }
+
+    /** Keeps the number of runs logarithmic. Call it after releasing the rows of the last run. */
+    public void compact() {
+        while (runs.size() >= FAN_IN && runs.get(runs.size() - FAN_IN).level == runs.getLast().level) {
+            List<Run> newest = runs.subList(runs.size() - FAN_IN, runs.size());
+            replace(newest, runs.getLast().level + 1);
+        }
+    }
+
+    private void replace(List<Run> inputs, int level) {
+        Run merged = write(merge(inputs), level);
+        memory.close();
+        inputs.forEach(run -> run.rows.close());
+        inputs.clear();
+        inputs.add(merged);
+    }
+
+    private Run write(Iterator<Row> sorted, int level) {
+        try (SpillSpace.Writer writer = context.spill().begin()) {
+            int largest = 0;
             while (sorted.hasNext()) {
+                context.interruption().check();
                 Row row = sorted.next();
+                largest = Math.max(largest, row.key.length + row.value.length);
                 writer.add(ByteBuffer.allocate(Integer.BYTES + row.key.length + row.value.length)
                         .putInt(row.key.length)
                         .put(row.key)
                         .put(row.value)
                         .array());
             }
-            runs.add(writer.end());
+            return new Run(writer.end(), largest, level);
         }
     }
 
     /** All rows in the order of their keys. The runs can be read once. */
     public Iterator<Row> merged() {
+        return merge(runs);
+    }
+
+    /** One row of each run is in memory, and one more is being copied. */
+    private static long mergeBytes(List<Run> inputs) {
+        LongSummaryStatistics rows = inputs.stream().mapToLong(Run::largestRow).summaryStatistics();
+        return rows.getSum() + Math.max(0, rows.getMax());
+    }
+
+    private Iterator<Row> merge(List<Run> inputs) {
+        while (inputs.size() > 2 && !memory.tryHold(mergeBytes(inputs))) {
+            for (int i = 0; i + 1 < inputs.size(); i++) {
+                replace(inputs.subList(i, i + 2), inputs.get(i).level);
+            }
+        }
+        memory.hold(mergeBytes(inputs));
         PriorityQueue<Head> heads = new PriorityQueue<>(ORDER);
-        for (int run = 0; run < runs.size(); run++) {
-            advance(heads, run);
+        for (int run = 0; run < inputs.size(); run++) {
+            advance(heads, inputs, run);
         }
         return new Iterator<>() {
             @Override
@@ -64,14 +114,14 @@ public final class KeyedRuns implements AutoCloseable {
             @Override
             public Row next() {
                 Head head = heads.remove();
-                advance(heads, head.run);
+                advance(heads, inputs, head.run);
                 return head.row;
             }
         };
     }
 
-    private void advance(PriorityQueue<Head> heads, int run) {
-        byte[] next = runs.get(run).next();
+    private static void advance(PriorityQueue<Head> heads, List<Run> inputs, int run) {
+        byte[] next = inputs.get(run).rows.next();
         if (next != null) {
             int length = ByteBuffer.wrap(next).getInt();
             int value = Integer.BYTES + length;
@@ -85,7 +135,8 @@ public final class KeyedRuns implements AutoCloseable {
 
     @Override
     public void close() {
-        runs.forEach(SpillSpace.Run::close);
+        memory.close();
+        runs.forEach(run -> run.rows.close());
         runs.clear();
     }
 }

@@ -8,23 +8,9 @@ import java.util.List;
 
 /** A space for runs in memory, that counts them. */
 public final class MemorySpill implements SpillSpace {
-    private final boolean isShort;
+
     private int begun;
     private int open;
-
-    public MemorySpill() {
-        this(false);
-    }
-
-    /** @param isShort whether the process has little memory left */
-    public MemorySpill(boolean isShort) {
-        this.isShort = isShort;
-    }
-
-    @Override
-    public boolean isMemoryShort() {
-        return isShort;
-    }
 
     /** Runs begun so far. */
     public int begun() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.query.TestRun;
 import io.ostraka.query.execute.MemorySpill;
 import io.ostraka.query.expression.Variables;
@@ -155,8 +156,9 @@ class SpillTest {
             List<RawDocument> held =
                     run(TestRun.CONTEXT.with(enough), stage, "{$sort: {_id: 1}}", "{$project: {n: 1}}");
             assertThat(enough.begun()).isZero();
-            MemorySpill few = new MemorySpill(true);
-            assertThat(run(TestRun.CONTEXT.with(few), stage, "{$sort: {_id: 1}}", "{$project: {n: 1}}"))
+            MemorySpill few = new MemorySpill();
+            RunContext tight = TestRun.within(new MemoryBudget(32 << 20));
+            assertThat(run(tight.with(few), stage, "{$sort: {_id: 1}}", "{$project: {n: 1}}"))
                     .isEqualTo(held);
             assertThat(few.begun()).isPositive();
             assertThat(few.open()).isZero();

@@ -31,11 +31,6 @@ final class RouterSpill implements SpillSpace, AutoCloseable {
     }
 
     @Override
-    public boolean isMemoryShort() {
-        return space().isMemoryShort();
-    }
-
-    @Override
     public Writer begin() {
         return space().begin();
     }
