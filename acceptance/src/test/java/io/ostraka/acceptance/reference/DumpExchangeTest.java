@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("reference")
 @Timeout(900)
 class DumpExchangeTest {
-    private static final String DATABASE = "exchanged";
+    private static final String DATABASE = "cross_restore";
     private static final int SERIES = 400;
     private static final List<String> SHARDING = List.of(
             "{shardCollection: '@db.users', key: {e: 'hashed'}, $db: 'admin'}",

@@ -17,7 +17,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 
 /** One connection that sends commands byte for byte, without a driver's validation, sessions or retries. */
-final class Server implements AutoCloseable {
+public final class Server implements AutoCloseable {
     private static final int OP_MSG = 2013;
     private static final int BODY_OFFSET = 21;
     private static final int TIMEOUT_MILLIS = 120_000;
@@ -29,7 +29,7 @@ final class Server implements AutoCloseable {
     private List<String> shards = List.of();
 
     /** Connects to the first host of the URI, which must be a primary or a router. */
-    Server(String uri, String database) throws IOException {
+    public Server(String uri, String database) throws IOException {
         ServerAddress address =
                 new ServerAddress(new ConnectionString(uri).getHosts().getFirst());
         this.database = database;
@@ -64,12 +64,12 @@ final class Server implements AutoCloseable {
         return expanded;
     }
 
-    BsonDocument run(String command) {
+    public BsonDocument run(String command) {
         return run(BsonDocument.parse(command));
     }
 
     /** Runs a command in the run's database, unless it has a {@code $db}. Errors are returned as replies. */
-    BsonDocument run(BsonDocument command) {
+    public BsonDocument run(BsonDocument command) {
         RawBuilder builder = new RawBuilder().elements(RepeatedNames.encode(command, this::expand));
         if (!command.containsKey("$db")) {
             builder.put("$db", database);
@@ -92,7 +92,7 @@ final class Server implements AutoCloseable {
     }
 
     /** Runs a command and exhausts its cursor. The reply has an array {@code documents} in place of {@code cursor}. */
-    BsonDocument drain(BsonDocument command) {
+    public BsonDocument drain(BsonDocument command) {
         BsonDocument reply = run(command);
         if (!(reply.remove("cursor") instanceof BsonDocument first)) {
             return reply;

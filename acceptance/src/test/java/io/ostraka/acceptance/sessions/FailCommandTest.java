@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.mongodb.MongoClientSettings;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
+import com.mongodb.MongoExecutionTimeoutException;
 import com.mongodb.MongoSocketException;
+import com.mongodb.MongoTimeoutException;
 import com.mongodb.MongoWriteConcernException;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
@@ -21,6 +23,7 @@ import io.ostraka.acceptance.node.OneNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +32,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the drivers' suites do to a server, and what the driver then does with retryable writes and transactions. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -53,8 +58,8 @@ class FailCommandTest {
             }
         };
         client = MongoClients.create(MongoClientSettings.builder()
-                .applyConnectionString(new com.mongodb.ConnectionString(
-                        "mongodb://127.0.0.1:" + node.port() + "/?replicaSet=rs0&appName=tested"))
+                .applyConnectionString(new com.mongodb.ConnectionString("mongodb://127.0.0.1:" + node.port()
+                        + "/?replicaSet=rs0&appName=tested&heartbeatFrequencyMS=500"))
                 .addCommandListener(listener)
                 .build());
     }
@@ -184,5 +189,74 @@ class FailCommandTest {
         }
         assertThatThrownBy(() -> admin.runCommand(new Document("configureFailPoint", "other").append("mode", "off")))
                 .isInstanceOf(MongoCommandException.class);
+    }
+
+    private void once(String failPoint, String data) {
+        admin.runCommand(
+                Document.parse("{configureFailPoint: '" + failPoint + "', mode: {times: 1}, data: " + data + "}"));
+    }
+
+    @Test
+    void changeStreamResumesAfterAFailedGetMore() {
+        try (var stream = things.watch().cursor()) {
+            once("failGetMoreAfterCursorCheckout", "{errorCode: 6, closeConnection: false}");
+            things.insertOne(new Document("_id", 2));
+            var event = stream.next();
+            assertThat(event.getFullDocument()).containsEntry("_id", 2);
+            assertThat(sent("aggregate")).isEqualTo(2);
+            once("failGetMoreAfterCursorCheckout", "{errorCode: 2}");
+            assertThatThrownBy(stream::next)
+                    .isInstanceOfSatisfying(
+                            MongoException.class, e -> assertThat(e.getCode()).isEqualTo(2));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{}", "{failBeforeCommitExceptionCode: 1}"})
+    void interruptedRetryableWriteIsAppliedOnce(String data) {
+        once("onPrimaryTransactionalWrite", data);
+        things.updateOne(eq("_id", 1), inc("n", 1));
+        assertThat(sent("update")).isEqualTo(2);
+        assertThat(things.find().first()).containsEntry("n", 1);
+    }
+
+    @Test
+    void onlyCommandsWithATimeLimitTimeOut() {
+        once("maxTimeAlwaysTimeOut", "{}");
+        assertThat(things.find().first()).isNotNull();
+        assertThatThrownBy(() -> things.find().maxTime(1, TimeUnit.HOURS).first())
+                .isInstanceOf(MongoExecutionTimeoutException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {24, 112, 246, 251, 267})
+    void transientCommitErrorRestartsTheTransaction(int code) {
+        on(new Document("times", 1), failing("commitTransaction").append("errorCode", code));
+        try (ClientSession session = client.startSession()) {
+            session.withTransaction(() -> things.updateOne(session, eq("_id", 1), inc("n", 1)));
+        }
+        assertThat(sent("update")).isEqualTo(2);
+        assertThat(things.find().first()).containsEntry("n", 1);
+    }
+
+    @Test
+    void writeConcernErrorOfAStatementHasNoLabel() {
+        once("failCommand", "{failCommands: ['find'], writeConcernError: {code: 91, errmsg: 'stopping'}}");
+        try (ClientSession session = client.startSession()) {
+            session.startTransaction();
+            assertThat(client.getDatabase("fail").runCommand(session, new Document("find", "things")))
+                    .containsKey("writeConcernError")
+                    .doesNotContainKey("errorLabels");
+        }
+    }
+
+    @Test
+    void handshakeOfANamedApplicationFails() {
+        on("alwaysOn", failing("hello", "isMaster").append("appName", "blocked").append("errorCode", 2));
+        try (MongoClient blocked = MongoClients.create(
+                "mongodb://127.0.0.1:" + node.port() + "/?appName=blocked&serverSelectionTimeoutMS=300")) {
+            assertThatThrownBy(() -> blocked.getDatabase("admin").runCommand(new Document("ping", 1)))
+                    .isInstanceOf(MongoTimeoutException.class);
+        }
     }
 }

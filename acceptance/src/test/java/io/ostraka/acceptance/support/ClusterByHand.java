@@ -144,4 +144,11 @@ public final class ClusterByHand implements AutoCloseable {
         sets.values().forEach(set -> set.forEach(MemberProcess::close));
         resources.close();
     }
+
+    /** Starts another config server that waits to be added to the replica set, and returns its address. */
+    public String startSpareConfigServer() {
+        List<MemberProcess> members = sets.get(CONFIG);
+        members.add(start(MemberProcess.Kind.CONFIG, CONFIG, members.size(), 0));
+        return members.getLast().address();
+    }
 }

@@ -100,7 +100,9 @@ final class DeltaStream {
         return switch (value.type()) {
             case DOUBLE ->
                 BigInteger.valueOf(
-                        scale == 0 ? Double.doubleToRawLongBits(value.float64()) : Math.round(value.float64() * scale));
+                        scale == 0
+                                ? Double.doubleToRawLongBits(value.float64())
+                                : roundAwayFromZero(value.float64() * scale));
             case BOOLEAN, INT32, INT64, DATE_TIME, TIMESTAMP, DECIMAL128 -> littleEndian(payload(value, 0, 0));
             case BINARY -> littleEndian(payload(value, 5, 0));
             case STRING, JAVASCRIPT -> {
@@ -186,5 +188,9 @@ final class DeltaStream {
             reversed[i] = bytes[bytes.length - 1 - i];
         }
         return new BigInteger(1, reversed);
+    }
+
+    private static long roundAwayFromZero(double value) {
+        return Math.rint(value) == value ? (long) value : (long) Math.signum(value) * Math.round(Math.abs(value));
     }
 }

@@ -6,8 +6,10 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterBounds;
+import io.ostraka.query.filter.FilterFolding;
 import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.query.filter.Interval;
 import io.ostraka.query.filter.Intervals;
@@ -21,15 +23,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonNull;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /** Finds the shards whose chunks can hold documents a filter matches. */
 public final class Targeter {
     /** Points of several fields are told apart up to this many ranges. */
     private static final int RANGES_MAX = 4_000;
+
+    /** Strings, documents and arrays: the values whose order depends on the collation. */
+    private static final Intervals COLLATABLE =
+            Intervals.of(Interval.upTo(new BsonString(""), new BsonBinary(new byte[0])));
 
     private Targeter() {}
 
@@ -39,16 +47,22 @@ public final class Targeter {
             return new Target(routing.shards(), Optional.empty());
         }
         RoutingTable table = routing.table().get();
-        if (!routing.collation(collation).isSimple()) {
-            return everywhere(table, "the collation is not simple, and chunks are divided by the simple one");
-        }
-        IndexBounds bounds = bounds(table.key(), filter);
+        Collation rules = routing.collation(collation);
+        IndexBounds bounds = rules.isSimple()
+                ? bounds(table.key(), filter)
+                : collatedBounds(table.key(), FilterFolding.fold(filter, rules));
         if (bounds.ranges().isEmpty()) {
             // Nothing can match; one shard is asked so that its answer has the right shape.
             return new Target(Set.of(table.shards().iterator().next()), Optional.empty());
         }
         if (bounds.bounded() == 0) {
-            return everywhere(table, lack(table.key(), filter));
+            boolean dueToCollation =
+                    !rules.isSimple() && bounds(table.key(), filter).bounded() > 0;
+            return everywhere(
+                    table,
+                    dueToCollation
+                            ? "the collation is not simple, and chunks are divided by the simple one"
+                            : lack(table.key(), filter));
         }
         Set<ShardId> owners = new TreeSet<>();
         for (KeyRange range : bounds.ranges()) {
@@ -141,5 +155,18 @@ public final class Targeter {
                     .findFirst();
         }
         return Optional.empty();
+    }
+
+    /** Keeps the bounds of the fields that the filter restricts to values on which a collation has no effect. */
+    private static IndexBounds collatedBounds(ShardKey key, Filter folded) {
+        IndexBounds bounds = bounds(key, folded);
+        for (int i = 0; i < key.size(); i++) {
+            Intervals values = FilterBounds.of(folded, FieldPath.of(key.fields().get(i)), true)
+                    .intervals();
+            if (values.isNone() || !values.intersect(COLLATABLE).isNone()) {
+                bounds = bounds.with(i, Intervals.ALL, RANGES_MAX);
+            }
+        }
+        return bounds;
     }
 }

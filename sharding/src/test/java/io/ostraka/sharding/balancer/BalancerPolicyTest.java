@@ -20,6 +20,7 @@ import java.util.stream.LongStream;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.types.ObjectId;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -92,5 +93,35 @@ class BalancerPolicyTest {
             }
         }
         assertThat(most - least).isLessThanOrEqualTo(1);
+    }
+
+    @Test
+    void topChunkStaysInItsZone() {
+        ShardId outside = new ShardId("outside");
+        ShardId inside = new ShardId("inside");
+        RoutingTable table = RoutingTable.of(
+                new RoutingTable.Head(
+                        new Namespace("d", "c"),
+                        new UUID(0, 0),
+                        KEY,
+                        false,
+                        true,
+                        new Generation(new ObjectId(), new BsonTimestamp(1, 1))),
+                List.of(new Chunk(new KeyRange(KEY.lowest(), KEY.highest()), inside, 1)));
+        ClusterState.Collection collection = new ClusterState.Collection(
+                table, Map.of(inside, 100 * MB), MB, true, true, Set.of(), List.of(new Zone(from(0), "fast")));
+        ClusterState state = new ClusterState(
+                List.of(
+                        new ClusterState.Shard(outside, false, Set.of()),
+                        new ClusterState.Shard(inside, false, Set.of("fast"))),
+                List.of(collection));
+        assertThat(BalancerPolicy.topChunkRecipient(state, collection, from(500)))
+                .contains(inside);
+        assertThat(BalancerPolicy.topChunkRecipient(state, collection, from(-5)))
+                .isEmpty();
+    }
+
+    private static KeyRange from(int min) {
+        return new KeyRange(KEY.encodeBound(BsonDocument.parse("{k: " + min + "}")), KEY.highest());
     }
 }

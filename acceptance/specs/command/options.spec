@@ -1,0 +1,29 @@
+# Options of administrative commands.
+given things
+  { _id: 1 }
+when { dbStats: 1, freeStorage: true }
+then { ok: 1 }
+when admin { getParameter: { showDetails: 1 }, logLevel: 1 }
+then { logLevel: { settableAtRuntime: true } }
+when admin { getParameter: { showDetails: "yes" }, logLevel: 1 }
+fails TypeMismatch
+when { listCollections: 1, readConcern: { level: "snapshot" } }
+fails InvalidOptions
+when { listIndexes: "things", readConcern: { level: "snapshot" } }
+fails InvalidOptions
+when admin { listDatabases: 1, readConcern: { level: "snapshot" } }
+fails InvalidOptions
+when { explain: { aggregate: "things", pipeline: [], cursor: {}, writeConcern: { w: 1 } } }
+fails FailedToParse
+when { aggregate: "things", pipeline: [{ $changeStream: {} }, { $nope: 1 }], cursor: {} }
+fails Location40324
+when { create: "view", viewOn: "things" }
+then { ok: 1 }
+when { aggregate: "view", pipeline: [{ $changeStream: {} }], cursor: {} }
+fails CommandNotSupportedOnView
+pipelines
+  [{ $collStats: { storageStats: {} } }, { $group: { _id: { $type: "$storageStats.count" } } }] -> [{ _id: "int" }]
+when { create: "checked", validator: { a: 1 }, collation: { locale: "de" } }
+then { ok: 1 }
+when { listCollections: 1, filter: { "options.collation.version": "57.1", "options.validationLevel": { $exists: false } } }
+then { cursor: { firstBatch: [{ name: "checked" }] } }

@@ -1,0 +1,39 @@
+package io.ostraka.acceptance.moves;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mongodb.client.MongoCollection;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.SharedCluster;
+import java.util.List;
+import org.bson.Document;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Errors and explain output name the actual obstacle to using a shard key. */
+@Timeout(120)
+@ExtendWith(SharedCluster.class)
+class ShardKeyAdviceTest {
+    @Test
+    void broadcastNamesTheBranchWithoutTheKey(SharedCluster shared) {
+        new Admin(shared.client()).run("{shardCollection: 'advice.spread', key: {k: 'hashed'}}");
+        Document plan = shared.client()
+                .getDatabase("advice")
+                .getCollection("spread")
+                .find(Document.parse("{$or: [{k: 1}, {g: 1}]}"))
+                .explain();
+        assertThat(plan.getEmbedded(List.of("queryPlanner", "winningPlan", "whyBroadcast"), String.class))
+                .contains("$or branch {\"g\"");
+    }
+
+    @Test
+    void shardCollectionNamesAMultikeyIndex(SharedCluster shared) {
+        MongoCollection<Document> arrays = shared.client().getDatabase("advice").getCollection("arrays");
+        arrays.insertOne(Document.parse("{k: [1, 2]}"));
+        arrays.createIndex(new Document("k", 1));
+        assertThatThrownBy(() -> new Admin(shared.client()).run("{shardCollection: 'advice.arrays', key: {k: 1}}"))
+                .hasMessageContainingAll("InvalidOptions", "'k_1'", "multikey");
+    }
+}
