@@ -232,6 +232,11 @@
       <modules><module>bench</module></modules>
     </profile>
     <profile>
+      <!-- Third-party frameworks against a router; only the long suite downloads and runs them. -->
+      <id>ecosystem</id>
+      <modules><module>ecosystem</module></modules>
+    </profile>
+    <profile>
       <!-- Everything ./ostraka test asks for beyond compiling and testing; -Dquick switches it off between edits. -->
       <id>checks</id>
       <activation><property><name>!quick</name></property></activation>

@@ -5,7 +5,7 @@ cd "$(dirname "$0")/.."
 
 excluded=long,reference
 case "${1:-}" in
-  --long) shift; excluded=reference ;;
+  --long) shift; excluded=reference; set -- -Pecosystem "$@" ;;
   --reference)
     reference=${2:-}
     [[ $reference = /* ]] || reference=$OLDPWD/$reference

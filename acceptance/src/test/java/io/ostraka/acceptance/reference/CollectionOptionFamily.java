@@ -1,6 +1,7 @@
 package io.ostraka.acceptance.reference;
 
 import java.util.List;
+import java.util.Optional;
 import org.bson.BsonDocument;
 
 /** A create, then collMod or a second create, followed by the listings. */
@@ -61,5 +62,22 @@ final class CollectionOptionFamily implements Family {
     @Override
     public boolean shrinks(String field) {
         return false;
+    }
+
+    @Override
+    public Optional<String> intentional(Difference difference) {
+        String mongodb = difference.mongodb().messages().toString();
+        String ostraka = difference.ostraka().messages().toString();
+        boolean validator = mongodb.contains("'timeseries' is not allowed with 'validat")
+                || mongodb.contains("time-series collection: validat");
+        boolean expiryIndex = difference.kind() == Difference.Kind.VALUE
+                && difference.ostraka().replies().toString().contains("\"t_1\"");
+        if (validator || expiryIndex) {
+            return Optional.of("Time series");
+        }
+        boolean ignoredByMongodb = ostraka.contains("option not supported on a view: '")
+                || (difference.kind() == Difference.Kind.REJECTED
+                        && ostraka.contains("only supported on a capped collection"));
+        return Optional.of("Options that cannot take effect").filter(_ -> ignoredByMongodb);
     }
 }

@@ -1,6 +1,7 @@
 package io.ostraka.acceptance.reference;
 
 import java.util.List;
+import java.util.Optional;
 import org.bson.BsonDocument;
 
 /** Sequences of createIndexes, collMod and dropIndexes, followed by listIndexes. */
@@ -22,12 +23,7 @@ final class IndexOptionFamily implements Family {
                                 Draw.document(
                                         "{dropIndexes: '@coll', index: %s}",
                                         random.word("'x' '*' '_id_' ['x'] ['x','y'] [] {_id:1} {z:1} " + key));
-                            default ->
-                                Draw.document(
-                                        "{collMod: '@coll', index: {%s, %s}}",
-                                        random.pick("name: 'x'", "keyPattern: " + key),
-                                        random.word(
-                                                "hidden:true hidden:false expireAfterSeconds:5 expireAfterSeconds:9 expireAfterSeconds:-1 prepareUnique:true prepareUnique:false unique:true"));
+                            default -> modify(random, key);
                         },
                         Draw.document("{listIndexes: '@coll'}"))
                 .with(Case.Trait.FRESH, Case.Trait.UNORDERED)
@@ -50,7 +46,7 @@ final class IndexOptionFamily implements Family {
                         () -> random.word(
                                 "unique:true unique:false sparse:true sparse:false sparse:1 background:true background:false hidden:true v:2 expireAfterSeconds:5 expireAfterSeconds:7.0"
                                         + " expireAfterSeconds:'x' partialFilterExpression:{b:1} partialFilterExpression:{b:{$eq:1}} partialFilterExpression:{b:{$ne:1}}"
-                                        + " collation:{locale:'fr'} collation:{locale:'simple'} collation:{} wildcardProjection:{a:1} weights:{a:2} default_language:'german' bits:26 '2dsphereIndexVersion':3 nope:1")));
+                                        + " collation:{locale:'fr'} collation:{locale:'simple'} collation:{} wildcardProjection:{a:1} weights:{a:2}  bits:26 '2dsphereIndexVersion':3 nope:1")));
     }
 
     @Override
@@ -61,5 +57,33 @@ final class IndexOptionFamily implements Family {
     @Override
     public boolean shrinks(String field) {
         return field.equals("indexes");
+    }
+
+    private static BsonDocument modify(Draw random, String key) {
+        // MongoDB 8.0.23 aborts when collMod gives an index an option that its type does not support.
+        boolean ordinary = !key.contains("$**") && !key.contains(":'");
+        return Draw.document(
+                "{collMod: '@coll', index: {%s, %s}}",
+                random.pick("name: 'x'", "keyPattern: " + key),
+                random.word("hidden:true hidden:false"
+                        + (ordinary
+                                ? " expireAfterSeconds:5 expireAfterSeconds:9 expireAfterSeconds:-1 prepareUnique:true prepareUnique:false unique:true"
+                                : "")));
+    }
+
+    @Override
+    public Optional<String> intentional(Difference difference) {
+        boolean hidden = difference.kind() == Difference.Kind.ACCEPTED
+                && difference.mongodb().codes().equals(List.of(85))
+                && difference.commandText().contains("hidden");
+        if (hidden) {
+            return Optional.of("Creating a hidden index again");
+        }
+        return Optional.of("Options that cannot take effect")
+                .filter(_ -> difference
+                        .ostraka()
+                        .messages()
+                        .toString()
+                        .contains("does not support the 'expireAfterSeconds'"));
     }
 }

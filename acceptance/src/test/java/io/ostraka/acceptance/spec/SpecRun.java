@@ -173,6 +173,9 @@ final class SpecRun {
             BsonDocument next = database.runCommand(more, BsonDocument.class).getDocument("cursor");
             documents.addAll(documents(next.getArray("nextBatch")));
             id = next.getInt64("id");
+            if (command.containsKey("tailable") && next.getArray("nextBatch").isEmpty()) {
+                break;
+            }
         }
         return documents;
     }

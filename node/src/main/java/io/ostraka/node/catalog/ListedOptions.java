@@ -1,6 +1,9 @@
 package io.ostraka.node.catalog;
 
+import io.ostraka.core.bson.ValueOrder;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonNumber;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
@@ -21,6 +24,9 @@ public final class ListedOptions {
             portable.putAll(collation);
             listed.put("collation", portable.append("version", COLLATION_VERSION));
         }
+        if (stored.containsKey("capped") && stored.get("max") instanceof BsonNumber max && max.longValue() <= 0) {
+            listed.put("max", new BsonInt32(Integer.MAX_VALUE));
+        }
         return listed;
     }
 
@@ -34,6 +40,11 @@ public final class ListedOptions {
 
     /** Returns whether two sets of collection options have the same effect. */
     public static boolean areEquivalent(BsonDocument one, BsonDocument other) {
-        return withValidationDefaults(of(one)).equals(withValidationDefaults(of(other)));
+        BsonDocument first = withValidationDefaults(of(one));
+        BsonDocument second = withValidationDefaults(of(other));
+        return first.keySet().equals(second.keySet())
+                && first.entrySet().stream()
+                        .allMatch(option -> option.getValue().equals(second.get(option.getKey()))
+                                || ValueOrder.ORDER.compare(option.getValue(), second.get(option.getKey())) == 0);
     }
 }

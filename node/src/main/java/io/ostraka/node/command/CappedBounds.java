@@ -57,7 +57,7 @@ final class CappedBounds {
     /** The bounds as whole numbers: some drivers send doubles, and who creates a collection again means the same one. */
     static BsonDocument whole(BsonDocument options, OptionalLong bytes, OptionalLong documents) {
         bytes.ifPresent(size -> options.put("size", Values.integer(size)));
-        documents.ifPresent(max -> options.put("max", Values.integer(max)));
+        documents.ifPresent(max -> options.put("max", Values.integer(Math.max(0, max))));
         return options;
     }
 

@@ -23,6 +23,8 @@ import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.request.CollModRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -112,13 +114,22 @@ final class CollModCommand implements Command<CollModRequest> {
         if (entry.isView() && request.preImages().isPresent()) {
             throw INVALID_OPTIONS.because("option not supported on a view: '%s'", CollectionEntry.PRE_IMAGES);
         }
-        if (entry.isView() != changesView) {
+        boolean changesCollection = Stream.of(
+                                request.index(),
+                                request.validator(),
+                                request.validationLevel(),
+                                request.validationAction(),
+                                request.timeseries())
+                        .anyMatch(Optional::isPresent)
+                || Stream.of(request.cappedSize(), request.cappedMax(), request.expireAfterSeconds())
+                        .anyMatch(OptionalLong::isPresent);
+        if (entry.isView() ? changesCollection : changesView) {
             throw INVALID_OPTIONS.because(
-                    changesView
+                    !entry.isView()
                             ? "option not supported on a collection: 'viewOn' and 'pipeline' are of views"
                             : "option not supported on a view: name 'viewOn' and 'pipeline' instead");
         }
-        if (!changesView) {
+        if (!entry.isView()) {
             BsonDocument changed = CollectionOptions.validated(
                     CollectionOptions.imaged(
                             KindOptions.changed(
@@ -134,11 +145,14 @@ final class CollModCommand implements Command<CollModRequest> {
                     || request.validationAction().isPresent();
             return validation ? ListedOptions.withValidationDefaults(changed) : changed;
         }
-        if (request.viewOn().isEmpty() || request.pipeline().isEmpty()) {
-            throw INVALID_OPTIONS.because("Must specify both 'viewOn' and 'pipeline' when modifying a view");
-        }
-        BsonDocument options = CollectionOptions.view(
-                entry.options(), entry.namespace(), request.viewOn().get(), request.pipeline());
+        String source = request.viewOn()
+                .orElseGet(() -> entry.options().getString("viewOn").getValue());
+        List<RawDocument> pipeline = request.pipeline()
+                .orElseGet(() -> entry.options().getArray("pipeline").stream()
+                        .map(stage -> RawDocument.of(stage.asDocument()))
+                        .toList());
+        BsonDocument options =
+                CollectionOptions.view(entry.options(), entry.namespace(), source, Optional.of(pipeline));
         ResolvedView.check(member.views().catalog(), entry.namespace(), options);
         return options;
     }
@@ -179,16 +193,12 @@ final class CollModCommand implements Command<CollModRequest> {
             after = after.withHidden(change.hidden().get());
         }
         if (change.expireAfterSeconds().isPresent()) {
-            long seconds = change.expireAfterSeconds().getAsLong();
+
             if (before.isId() || before.fields().size() > 1) {
                 throw INVALID_OPTIONS.because(
                         "TTL indexes are single-field indexes on another field than _id, not %s", before.keyPattern());
             }
-            if (seconds < 0 || seconds > Integer.MAX_VALUE) {
-                throw INVALID_OPTIONS.because(
-                        "TTL index 'expireAfterSeconds' option must be within an acceptable range, 0 to %d seconds",
-                        Integer.MAX_VALUE);
-            }
+
             after = after.withExpireAfterSeconds(change.expireAfterSeconds());
         }
         // Parsing rejects options that this index type cannot have, before they reach the log.
@@ -196,8 +206,14 @@ final class CollModCommand implements Command<CollModRequest> {
     }
 
     private static IndexDefinition guarded(IndexDefinition before, CollModRequest.Index change) {
-        if (before.isId() && (change.unique() || change.prepareUnique().isPresent())) {
-            throw BAD_VALUE.because("the index on _id is unique already");
+        if (before.isId()) {
+            return before;
+        }
+        if (!before.isOrdered()
+                && !before.unique()
+                && (change.unique() || change.prepareUnique().orElse(false))) {
+            throw INVALID_OPTIONS.because(
+                    "collMod cannot make the text, geospatial or wildcard index '%s' unique", before.name());
         }
         if (change.unique() && !before.unique()) {
             checkPrepared(before); // nobody has taken that back meanwhile
@@ -224,17 +240,20 @@ final class CollModCommand implements Command<CollModRequest> {
 
     private static void show(RawBuilder reply, CollModRequest.Index change, CollectionWriter.ModifiedIndex index) {
         change.hidden()
+                .filter(hidden -> hidden != index.before().hidden())
                 .ifPresent(hidden ->
                         reply.put("hidden_old", index.before().hidden()).put("hidden_new", hidden));
         change.expireAfterSeconds().ifPresent(seconds -> {
             index.before().expireAfterSeconds().ifPresent(before -> reply.put("expireAfterSeconds_old", before));
             reply.put("expireAfterSeconds_new", seconds);
         });
+        boolean uniquenessChanged = index.before().uniqueness() != index.after().uniqueness();
         change.prepareUnique()
+                .filter(_ -> uniquenessChanged)
                 .ifPresent(prepared -> reply.put(
                                 "prepareUnique_old", index.before().uniqueness() == IndexDefinition.Uniqueness.PREPARED)
                         .put("prepareUnique_new", prepared));
-        if (change.unique()) {
+        if (change.unique() && uniquenessChanged) {
             reply.put("unique_new", true);
         }
     }

@@ -52,10 +52,11 @@ final class CreateIndexesCommand implements Command<CreateIndexesRequest> {
                 .toList();
         List<IndexDefinition> definitions = IndexSpecs.resolve(member, namespace, specs);
         IndexWriter.Created created = member.indexes().create(namespace, definitions, operation);
-        RawBuilder reply = new RawBuilder()
-                .put("numIndexesBefore", created.before())
-                .put("numIndexesAfter", created.after())
-                .put("createdCollectionAutomatically", created.createdCollection());
+        RawBuilder reply =
+                new RawBuilder().put("numIndexesBefore", created.before()).put("numIndexesAfter", created.after());
+        if (created.createdCollection() || created.before() != created.after()) {
+            reply.put("createdCollectionAutomatically", created.createdCollection());
+        }
         if (created.before() == created.after()) {
             reply.put("note", "all indexes already exist");
         }

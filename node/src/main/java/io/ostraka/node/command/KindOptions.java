@@ -8,6 +8,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.value.Values;
 import io.ostraka.wire.request.CollModRequest;
@@ -104,11 +105,20 @@ final class KindOptions {
             throw INVALID_OPTIONS.because(
                     "'granularity' cannot be given beside 'bucketMaxSpanSeconds' and 'bucketRoundingSeconds'");
         }
-        if (span == null || rounding == null || !Values.isNumber(span) || !span.equals(rounding)) {
+        if (span == null
+                || rounding == null
+                || !Values.isNumber(span)
+                || !Values.isNumber(rounding)
+                || Values.toDouble(span) != Values.toDouble(rounding)) {
             throw INVALID_OPTIONS.because(
                     "'bucketMaxSpanSeconds' and 'bucketRoundingSeconds' must be given together, and be the same number");
         }
-        return shown.append("bucketRoundingSeconds", rounding).append("bucketMaxSpanSeconds", span);
+        int seconds = (int) Values.toDouble(span);
+        if (seconds < 1) {
+            throw BAD_VALUE.because("BSON field 'bucketMaxSpanSeconds' value must be >= 1, actual value '%d'", seconds);
+        }
+        return shown.append("bucketRoundingSeconds", new BsonInt32(seconds))
+                .append("bucketMaxSpanSeconds", new BsonInt32(seconds));
     }
 
     /** Whether a granularity has the span it has anyway, as the options of a collection that is made again do. */
@@ -161,8 +171,7 @@ final class KindOptions {
                     "The clusteredIndex option is only supported for key: {_id: 1}");
         }
         if (!words.containsKey("unique") || !Values.isTrue(words.get("unique"))) {
-            throw INVALID_INDEX_SPECIFICATION_OPTION.because(
-                    "The clusteredIndex option requires unique: true to be specified");
+            throw ErrorCode.location(5979700, "The clusteredIndex option requires unique: true to be specified");
         }
         BsonValue name = words.get("name", new BsonString("_id_"));
         if (!name.isString()) {

@@ -2,7 +2,6 @@ package io.ostraka.node.command;
 
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
-import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -16,6 +15,10 @@ import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.cursor.CursorRegistry;
 import io.ostraka.wire.request.ListIndexesRequest;
 import java.util.List;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonNumber;
 
 /**
  * {@code listIndexes}: a collection's indexes as a cursor. Those being built are not shown.
@@ -68,9 +71,14 @@ final class ListIndexesCommand implements Command<ListIndexesRequest> {
             return RawDocument.of(
                     ListedOptions.of(index.definition().toDocument().toBson()));
         }
-        return new RawBuilder()
-                .elements(RawDocument.of(entry.options().getDocument("clusteredIndex")))
-                .put("clustered", true)
-                .build();
+        BsonDocument clustered =
+                entry.options().getDocument("clusteredIndex").clone().append("clustered", BsonBoolean.TRUE);
+        if (entry.options().get("collation") instanceof BsonDocument collation) {
+            clustered.put("collation", collation);
+        }
+        if (entry.options().get("expireAfterSeconds") instanceof BsonNumber seconds) {
+            clustered.put("expireAfterSeconds", new BsonInt32(seconds.intValue()));
+        }
+        return RawDocument.of(ListedOptions.of(clustered));
     }
 }

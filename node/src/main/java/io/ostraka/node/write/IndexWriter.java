@@ -176,6 +176,11 @@ public final class IndexWriter {
     }
 
     static boolean isThere(CollectionEntry entry, IndexDefinition wanted) {
+        if (entry.index(wanted.name())
+                .filter(index -> index.definition().isSameIndex(wanted))
+                .isPresent()) {
+            return true;
+        }
         for (IndexEntry index : entry.indexes()) {
             IndexDefinition had = index.definition();
             if (had.name().equals(wanted.name())) {

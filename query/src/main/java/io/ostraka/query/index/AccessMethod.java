@@ -60,11 +60,8 @@ public sealed interface AccessMethod {
                         .put("language_override", rules.override())
                         .put("textIndexVersion", Text.VERSION);
             }
-            case Planar planar -> {
-                if (!planar.equals(Planar.DEFAULT)) {
-                    document.put("bits", planar.bits).put("min", planar.min).put("max", planar.max);
-                }
-            }
+            case Planar _ -> {} // Its options are listed as they were given.
+
             case Sphere(var version) -> document.put("2dsphereIndexVersion", version);
         }
     }

@@ -121,7 +121,11 @@ final class AccessMethodParser {
 
     private static void allow(BsonDocument options, Set<String> allowed) {
         for (String name : options.keySet()) {
-            if (!allowed.contains(name)) {
+            if (name.equals("weights") && !allowed.contains(name)) {
+                throw CANNOT_CREATE_INDEX.because("The field 'weights' can only be specified with text indexes");
+            }
+            // MongoDB accepts the other text and geospatial options on any index, so dumps can contain them.
+            if (!allowed.contains(name) && (OF_WILDCARD.contains(name) || name.equals(KEY_DEFAULTS))) {
                 throw name.equals("wildcardProjection")
                         ? BAD_VALUE.because(
                                 "The field 'wildcardProjection' is only allowed when 'key' has the wildcard '$**'")
@@ -288,7 +292,7 @@ final class AccessMethodParser {
         if (kind.isEmpty()) {
             return;
         }
-        refuse(kind, "unique", index.unique());
+        refuse(kind, "unique", index.unique() && (kind.equals("wildcard") || kind.equals("placement")));
         refuse(kind, "expireAfterSeconds", index.expireAfterSeconds().isPresent());
         boolean placement = kind.equals("placement");
         refuse(kind, "sparse", (placement || kind.equals("wildcard")) && index.sparse());

@@ -53,7 +53,7 @@ interface DerivedKeys {
                         index.fields().size() > 1);
             case AccessMethod.Planar planar -> new GeoKeys.InPlane(field.path(), GeoBounds.cells(planar));
             case AccessMethod.Sphere _ -> new GeoKeys.OnSphere(field.path());
-            case AccessMethod.Text(var rules) -> new TextKeys(rules);
+            case AccessMethod.Text(var rules) -> new TextKeys(rules, index.unique());
             case AccessMethod.Ordered _, AccessMethod.Placement _ ->
                 throw new IllegalStateException("no field of an ordered index is derived");
         };

@@ -59,7 +59,7 @@ public record IndexBounds(List<IndexField> over, List<Intervals> fields, int bou
             intervals.add(
                     switch (field.kind()) {
                         case SPHERE, PLANAR -> GeoBounds.of(filter, field.path(), index.method());
-                        case TEXT -> words(filter, index.method());
+                        case TEXT -> words(filter, index.method(), index.unique());
                         case ASCENDING, DESCENDING, HASHED ->
                             FilterBounds.of(filter, field.path(), (multikey >>> i & 1) == 0)
                                     .intervals();
@@ -68,13 +68,18 @@ public record IndexBounds(List<IndexField> over, List<Intervals> fields, int bou
         return of(index.fields(), intervals, rangesMax);
     }
 
-    private static Intervals words(Filter filter, AccessMethod method) {
+    private static Intervals words(Filter filter, AccessMethod method, boolean scored) {
         Optional<Filter.Text> text = TextFilters.required(filter);
         if (text.isEmpty() || !(method instanceof AccessMethod.Text(var rules))) {
             return Intervals.ALL;
         }
         return Intervals.union(text.get().query().stems(rules).stream()
-                .map(stem -> Interval.point(new BsonString(TextStems.key(stem))))
+                .map(TextStems::key)
+                .map(stem -> scored
+                        ? Interval.upTo(
+                                new BsonString(stem + TextStems.SCORE_SEPARATOR),
+                                new BsonString(stem + (char) (TextStems.SCORE_SEPARATOR + 1)))
+                        : Interval.point(new BsonString(stem)))
                 .toList());
     }
 

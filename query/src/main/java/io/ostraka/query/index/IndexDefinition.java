@@ -15,7 +15,7 @@ import java.util.OptionalLong;
 /**
  * What an index is: its fields and its options. Parsed from what {@code createIndexes} is given, and shown as
  * {@code listIndexes} shows it; the key pattern stays as it was written.
- * @param listedOptions options without effect that {@code listIndexes} reports as they were given
+ * @param listedOptions options that {@code listIndexes} reports as they were given
  */
 public record IndexDefinition(
         String name,
@@ -238,7 +238,7 @@ public record IndexDefinition(
                 && sparse == other.sparse
                 && collation.equals(other.collation)
                 && expireAfterSeconds.equals(other.expireAfterSeconds)
-                && partialFilter.equals(other.partialFilter)
+                && (partialFilter.equals(other.partialFilter) || partial().equals(other.partial()))
                 && method.equals(other.method);
     }
 

@@ -168,7 +168,11 @@ final class IndexParser {
                 case "prepareUnique" -> prepared = flag(text, value);
                 case "sparse" -> sparse = flag(text, value);
                 case "hidden" -> hidden = flag(text, value);
-                case "expireAfterSeconds" -> expire = OptionalLong.of(expire(value, fields));
+                // On a listed clustered index it repeats an option of the collection.
+                case "expireAfterSeconds" ->
+                    expire = isId(fields) && spec.find("clustered") != null
+                            ? OptionalLong.empty()
+                            : OptionalLong.of(expire(value, fields));
                 case "partialFilterExpression" -> partial = Optional.of(partial(option));
                 case "collation" -> collation = collation(value);
                 default -> {
@@ -202,7 +206,7 @@ final class IndexParser {
                 partial,
                 collation,
                 method,
-                listedOptions(spec)));
+                listedOptions(spec, method)));
     }
 
     private static boolean isId(List<IndexField> fields) {
@@ -303,7 +307,7 @@ final class IndexParser {
 
     private static long expire(BsonValue value, List<IndexField> fields) {
         if (!Values.isNumber(value)) {
-            throw TYPE_MISMATCH.because(
+            throw CANNOT_CREATE_INDEX.because(
                     "The field 'expireAfterSeconds' must be a number, but got %s", Values.typeName(value));
         }
         if (fields.size() > 1) {
@@ -334,12 +338,13 @@ final class IndexParser {
 
     private static Collation collation(BsonValue value) {
         if (!value.isDocument() || value.asDocument().isEmpty()) {
-            throw TYPE_MISMATCH.because("The field 'collation' must be a non-empty object");
+            throw (value.isDocument() ? BAD_VALUE : TYPE_MISMATCH)
+                    .because("The field 'collation' must be a non-empty object");
         }
         return Collation.parse(value.asDocument());
     }
 
-    private static RawDocument listedOptions(RawDocument spec) {
+    private static RawDocument listedOptions(RawDocument spec, AccessMethod method) {
         RawBuilder listed = new RawBuilder(32);
         BsonValue background = spec.get("background");
         if (background != null && (background.isBoolean() || Values.isNumber(background))) {
@@ -348,6 +353,17 @@ final class IndexParser {
         BsonValue sparse = spec.get("sparse");
         if (sparse != null && !sparse.isNull() && !Values.isTrue(sparse)) {
             listed.put("sparse", false);
+        }
+        if (method instanceof AccessMethod.Planar planar) {
+            if (spec.find("bits") != null) {
+                listed.put("bits", planar.bits());
+            }
+            if (spec.find("min") != null) {
+                listed.put("min", planar.min());
+            }
+            if (spec.find("max") != null) {
+                listed.put("max", planar.max());
+            }
         }
         return listed.build();
     }

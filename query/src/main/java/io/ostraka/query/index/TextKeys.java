@@ -8,10 +8,10 @@ import java.util.Set;
 import org.bson.BsonString;
 
 /** The stems of a document's words. */
-record TextKeys(TextRules rules) implements DerivedKeys {
+record TextKeys(TextRules rules, boolean unique) implements DerivedKeys {
     @Override
     public Parts of(RawDocument document) {
-        Set<String> stems = TextStems.of(document, rules);
+        Set<String> stems = unique ? TextStems.scored(document, rules) : TextStems.of(document, rules);
         if (stems.isEmpty()) {
             Part nothing = (key, descending) -> key.addNull(descending);
             return new Parts(List.of(nothing), true, false);

@@ -13,6 +13,9 @@ public final class TextStems {
     /** Characters of a stem that are told apart: longer ones are cut, so that no key is too long. */
     private static final int STEM_MAX = 256;
 
+    /** Separates stem and score in the keys of a unique text index. No word contains it. */
+    public static final char SCORE_SEPARATOR = ' ';
+
     private TextStems() {}
 
     /** The stem as keys have it. */
@@ -33,5 +36,25 @@ public final class TextStems {
                     .forEach(word -> stems.add(key(word.stem())));
         });
         return stems;
+    }
+
+    /**
+     * Returns the keys of a unique text index: each stem with its score, so that two documents conflict only if they
+     * agree in both. These keys are stored, so a change to the score requires a new {@link Language#VERSION}.
+     */
+    public static Set<String> scored(RawDocument document, TextRules rules) {
+        Set<String> stems = of(document, rules);
+        Map<String, Double> scores = new HashMap<>();
+        rules.read(
+                document,
+                (text, weight, name) -> TextScore.add(
+                        text,
+                        new Words(Language.of(name).orElseThrow()).of(text, Words.Care.NONE),
+                        weight,
+                        stems,
+                        scores));
+        Set<String> keys = new LinkedHashSet<>();
+        stems.forEach(stem -> keys.add(stem + SCORE_SEPARATOR + Double.toHexString(scores.getOrDefault(stem, 0.0))));
+        return keys;
     }
 }

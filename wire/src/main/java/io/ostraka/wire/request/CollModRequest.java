@@ -75,7 +75,7 @@ public record CollModRequest(
                     name,
                     pattern,
                     flag(fields, "hidden"),
-                    fields.wholeNumber("expireAfterSeconds"),
+                    seconds(fields),
                     flag(fields, "prepareUnique"),
                     fields.bool("unique", false));
             if (fields.has("unique") && !index.unique) {
@@ -132,6 +132,10 @@ public record CollModRequest(
             }
             return OptionalLong.of(-1);
         }
+        return seconds(fields);
+    }
+
+    private static OptionalLong seconds(Fields fields) {
         OptionalLong seconds = fields.wholeNumber("expireAfterSeconds");
         if (seconds.isPresent() && (seconds.getAsLong() < 0 || seconds.getAsLong() > Integer.MAX_VALUE)) {
             throw INVALID_OPTIONS.because(

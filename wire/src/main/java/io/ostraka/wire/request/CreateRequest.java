@@ -1,10 +1,14 @@
 package io.ostraka.wire.request;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.wire.command.Fields;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonNumber;
 import org.bson.BsonValue;
 
 /**
@@ -50,7 +54,7 @@ public record CreateRequest(
 
     public static CreateRequest parse(Fields fields) {
         fields.raw("autoIndexId");
-        fields.raw("idIndex");
+        fields.document("idIndex").ifPresent(CreateRequest::checkIdIndex);
         fields.raw("flags");
         QueryableEncryption.refuse(fields, "encryptedFields");
         fields.raw("temp");
@@ -59,6 +63,9 @@ public record CreateRequest(
             var value = fields.raw(name);
             // Some drivers send capped: false; a collection that is none has no such option.
             boolean none = name.equals("capped") && !fields.bool("capped", false);
+            none |= name.equals("clusteredIndex")
+                    && value != null
+                    && value.value().equals(BsonBoolean.FALSE);
             if (value != null && !none) {
                 options.element(value);
             }
@@ -72,7 +79,7 @@ public record CreateRequest(
                 options.build(),
                 fields.bool("capped", false),
                 fields.countLong("size"),
-                fields.countLong("max"),
+                fields.wholeNumber("max"),
                 fields.string("viewOn"),
                 fields.documents("pipeline"),
                 fields.document("validator"),
@@ -81,10 +88,20 @@ public record CreateRequest(
                 preImages,
                 fields.document("collation").filter(collation -> !collation.isEmpty()),
                 fields.document("timeseries"),
-                fields.value("clusteredIndex"));
+                fields.value("clusteredIndex").filter(value -> !value.equals(BsonBoolean.FALSE)));
     }
 
     public String namespace() {
         return database + "." + collection;
+    }
+
+    private static void checkIdIndex(RawDocument index) {
+        boolean onId = index.get("key") instanceof BsonDocument key
+                && key.size() == 1
+                && key.get("_id") instanceof BsonNumber direction
+                && direction.doubleValue() == 1;
+        if (!onId) {
+            throw ErrorCode.BAD_VALUE.because("The field 'key' for an _id index must be {_id: 1}, but got %s", index);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.ostraka.wire.request;
 
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.wire.command.Fields;
 import java.util.OptionalInt;
 
@@ -7,7 +8,10 @@ import java.util.OptionalInt;
 public record ListIndexesRequest(String database, String collection, OptionalInt batchSize) {
     public static ListIndexesRequest parse(Fields fields) {
         fields.raw("includeBuildUUIDs");
-        fields.raw("includeIndexBuildInfo");
+        if (fields.bool("includeIndexBuildInfo", false)) {
+            throw ErrorCode.NOT_IMPLEMENTED.because(
+                    "listIndexes does not support 'includeIndexBuildInfo'; $currentOp shows index builds");
+        }
         OptionalInt batchSize = fields.document("cursor")
                 .map(options -> fields.nested("cursor", options).count("batchSize"))
                 .orElse(OptionalInt.empty());
