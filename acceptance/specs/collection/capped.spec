@@ -16,11 +16,11 @@ fails InvalidOptions
 when { create: "none", capped: false, max: 5 }
 fails InvalidOptions
 when { create: "none", capped: true, size: 0 }
-fails InvalidOptions
+fails BadValue
 when { create: "none", capped: true, size: 4096, max: 2147483648 }
 fails BadValue
 when { create: "none", capped: true, size: 4096, clusteredIndex: { key: { _id: 1 }, unique: true } }
-fails InvalidOptions
+fails Location6049200
 
 when { insert: "log", documents: [{ _id: 3 }, { _id: 1 }, { _id: 2 }, { _id: 5 }] }
 then { n: 4 }
@@ -59,6 +59,7 @@ docs
   { _id: 7, a: 1 }
 when { delete: "log", deletes: [{ q: { _id: 3 }, limit: 1 }] }
 then { n: 1 }
+differs Size of capped collections
 when { collStats: "log" }
 then { capped: true, count: 2, max: 3, maxSize: 5120 }
 when { aggregate: "log", pipeline: [{ $collStats: { storageStats: {} } }, { $project: { c: "$storageStats.capped", m: "$storageStats.maxSize" } }], cursor: {} }

@@ -11,12 +11,15 @@ when { find: "ordered", hint: "by id" }
 docs
 when { find: "ordered", hint: "_id_" }
 fails BadValue
+differs Clustered collections
 when { dropIndexes: "ordered", index: "by id" }
 fails InvalidOptions
 when { dropIndexes: "ordered", index: "*" }
 then { ok: 1 }
+differs Clustered collections
 when { collMod: "ordered", index: { name: "by id", hidden: true } }
 fails BadValue
+differs Clustered collections
 when { aggregate: "ordered", pipeline: [{ $indexStats: {} }, { $project: { _id: 0, name: 1 } }], cursor: {} }
 docs
   { name: "by id" }
@@ -41,12 +44,12 @@ docs
 when { create: "other", clusteredIndex: { key: { a: 1 }, unique: true } }
 fails InvalidIndexSpecificationOption
 when { create: "other", clusteredIndex: { key: { _id: 1 } } }
-fails InvalidIndexSpecificationOption
+fails IDLFailedToParse
 when { create: "other", clusteredIndex: true }
-fails InvalidIndexSpecificationOption
+fails Location5979703
 when { create: "other", clusteredIndex: { key: { _id: 1 }, unique: true }, timeseries: { timeField: "t" } }
 fails InvalidOptions
 when { create: "other", clusteredIndex: { key: { _id: 1 }, unique: true }, capped: true, size: 5000 }
-fails InvalidOptions
+fails Location6049200
 when { drop: "ordered" }
 then { ok: 1 }

@@ -42,6 +42,7 @@ when { create: "v19", viewOn: "v18" }
 then { ok: 1 }
 when { create: "v20", viewOn: "v19" }
 then { ok: 1 }
+differs Views
 when { find: "v20" }
 docs
   { _id: 1 }

@@ -7,6 +7,7 @@ when { collMod: "students", validator: { $jsonSchema: { bsonType: "object", titl
 then { ok: 1 }
 when { insert: "students", documents: [{ _id: 1, name: "Alice", year: 2019, marks: [{ of: "art" }] }] }
 then { n: 1 }
+differs Validators (errInfo)
 when { insert: "students", documents: [{ _id: 2, name: 5 }] }
 then
   { n: 0, writeErrors: [{ index: 0, code: 121, errInfo: { failingDocumentId: 2, details: { operatorName: "$jsonSchema", title: "Student",
@@ -15,6 +16,7 @@ then
       { operatorName: "properties", propertiesNotSatisfied: [{ propertyName: "name", description: "must be a string", details: [
         { operatorName: "bsonType", specifiedAs: { bsonType: "string" }, reason: "type did not match", consideredValue: 5, consideredType: "int" }] }] }
     ] } }, errmsg: "Document failed validation" }] }
+differs Validators (errInfo)
 when { insert: "students", documents: [{ _id: 2, name: "Bob", year: 2000, marks: [{ of: "art" }, { of: "sun", x: 1 }] }] }
 then
   { n: 0, writeErrors: [{ index: 0, code: 121, errInfo: { failingDocumentId: 2, details: { operatorName: "$jsonSchema", title: "Student",

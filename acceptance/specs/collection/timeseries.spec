@@ -11,12 +11,14 @@ fails NamespaceExists
 when { listCollections: 1, filter: { name: "weather" }, nameOnly: true }
 docs
   { name: "weather", type: "timeseries" }
+differs Time series
 when { listIndexes: "weather" }
 docs
   { v: 2, key: { sensor: 1, ts: 1 }, name: "sensor_1_ts_1" }
   { v: 2, key: { ts: 1 }, name: "ts_1" }
 when { insert: "weather", documents: [{ _id: 1, ts: { $date: "2026-01-01T00:00:00Z" }, sensor: { id: 5 }, t: 20 }, { _id: 2, ts: { $date: "2026-01-01T01:00:00Z" }, sensor: { id: 5 }, t: 22 }, { _id: 3, ts: { $date: "2026-01-02T00:00:00Z" }, sensor: { id: 6 }, t: 10 }] }
 then { n: 3 }
+differs Time series
 when { find: "weather", filter: { "sensor.id": 5, ts: { $gte: { $date: "2026-01-01T00:30:00Z" } } } }
 docs
   { _id: 2, ts: { $date: "2026-01-01T01:00:00Z" }, sensor: { id: 5 }, t: 22 }
@@ -39,6 +41,7 @@ when { insert: "weather", documents: [{ _id: 4, ts: "2026", sensor: { id: 5 } }]
 fails BadValue
 when { insert: "weather", documents: [{ _id: 4, ts: 5 }], bypassDocumentValidation: true }
 fails BadValue
+differs Time series
 when { update: "weather", updates: [{ q: { _id: 1 }, u: { $unset: { ts: 1 } } }] }
 fails BadValue
 # Options.
@@ -67,15 +70,19 @@ fails TypeMismatch
 when { create: "other", timeseries: { timeField: "t" }, expireAfterSeconds: -1 }
 fails InvalidOptions
 # As tools that dump and restore see it: a bucket a measurement, and buckets of any size taken apart.
+differs system.buckets. collections
 when { find: "system.buckets.weather", projection: { _id: 0 }, sort: { "control.min._id": 1 }, limit: 1 }
 docs
   { control: { version: 1, min: { _id: 1, ts: { $date: "2026-01-01T00:00:00Z" }, t: 20 }, max: { _id: 1, ts: { $date: "2026-01-01T00:00:00Z" }, t: 20 } }, meta: { id: 5 }, data: { _id: { "0": 1 }, ts: { "0": { $date: "2026-01-01T00:00:00Z" } }, t: { "0": 20 } } }
+differs system.buckets. collections
 when { insert: "system.buckets.weather", documents: [{ _id: 8, control: { version: 1 }, meta: { id: 7 }, data: { ts: { "0": { $date: "2026-02-01T00:00:00Z" }, "1": { $date: "2026-02-02T00:00:00Z" } }, _id: { "0": 8, "1": 9 }, t: { "1": 3 } } }] }
 then { n: 1 }
+differs system.buckets. collections
 when { find: "weather", filter: { "sensor.id": 7 }, sort: { ts: 1 } }
 docs
   { _id: 8, ts: { $date: "2026-02-01T00:00:00Z" }, sensor: { id: 7 } }
   { _id: 9, ts: { $date: "2026-02-02T00:00:00Z" }, sensor: { id: 7 }, t: 3 }
+differs system.buckets. collections
 when { insert: "system.buckets.weather", documents: [{ _id: 8, control: { version: 2 }, data: {} }] }
 fails BadValue
 when { create: "again", timeseries: { timeField: "t", granularity: "minutes", bucketMaxSpanSeconds: 86400 } }

@@ -42,9 +42,9 @@ fails BadValue
 # Time series and clustered collections: when documents expire.
 when { create: "series", timeseries: { timeField: "t" } }
 then { ok: 1 }
-when { collMod: "series", expireAfterSeconds: 2000000000, timeseries: { granularity: "minutes" } }
+when { collMod: "series", expireAfterSeconds: 1000000000, timeseries: { granularity: "minutes" } }
 then { ok: 1 }
-when { listCollections: 1, filter: { "options.expireAfterSeconds": 2000000000, "options.timeseries.granularity": "minutes" }, nameOnly: true }
+when { listCollections: 1, filter: { "options.expireAfterSeconds": 1000000000, "options.timeseries.granularity": "minutes" }, nameOnly: true }
 then { ok: 1 }
 when { collMod: "series", timeseries: { granularity: "seconds" } }
 fails InvalidOptions

@@ -120,6 +120,6 @@ then { ok: 1 }
 when { create: "plain", validator: { a: { $gt: 1 } } }
 fails NamespaceExists
 when { create: "searched", validator: { $text: { $search: "x" } } }
-fails QueryFeatureNotAllowed
+fails BadValue
 when { create: "searched", validator: { place: { $near: [0, 0] } } }
-fails QueryFeatureNotAllowed
+fails Location5626500

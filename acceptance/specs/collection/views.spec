@@ -58,6 +58,7 @@ when { count: "seen", query: { n: { $gt: 1 } }, skip: 1 }
 then { n: 1 }
 when { count: "none" }
 then { n: 0 }
+differs Views
 when { distinct: "seen", key: "tags" }
 then { values: [1, 2, 3] }
 when { distinct: "sums", key: "sum", query: { _id: "a" } }
@@ -150,12 +151,13 @@ fails GraphContainsCycle
 when { create: "bad", viewOn: "things", pipeline: [{ $nothing: 1 }] }
 fails Location40324
 when { create: "bad", viewOn: "things", pipeline: [{ $documents: [] }] }
-fails InvalidViewDefinition
+fails InvalidNamespace
 when { create: "bad", viewOn: "things", pipeline: [{ $match: { $nothing: 1 } }] }
 fails BadValue
+differs Options that cannot take effect
 when { create: "bad", viewOn: "things", capped: true, size: 1000 }
 fails InvalidOptions
 when { create: "bad", pipeline: [] }
 fails InvalidOptions
 when { create: "bad", viewOn: "" }
-fails InvalidNamespace
+fails BadValue

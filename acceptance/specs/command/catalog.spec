@@ -16,7 +16,7 @@ when { create: "things", collation: { locale: "en" } }
 fails NamespaceExists
 when { create: "things", viewOn: "others", pipeline: [] }
 fails NamespaceExists
-when { create: "bad.", capped: true }
+when { create: ".bad", capped: true }
 fails InvalidNamespace
 when { create: "capped", capped: true }
 fails InvalidOptions

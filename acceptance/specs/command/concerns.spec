@@ -22,11 +22,11 @@ when { insert: "things", documents: [{ _id: 3 }], readConcern: { level: "local" 
 then { n: 1 }
 
 when { find: "things", readConcern: { level: "none" } }
-fails InvalidOptions
+fails BadValue
 when { find: "things", readConcern: { lvl: "local" } }
 fails IDLUnknownField
 when { find: "things", readConcern: { level: 1 } }
-fails FailedToParse
+fails TypeMismatch
 when { find: "things", readConcern: { level: "linearizable", afterClusterTime: { $timestamp: { t: 1, i: 1 } } } }
 fails InvalidOptions
 when { find: "things", readConcern: { level: "majority", atClusterTime: { $timestamp: { t: 1, i: 1 } } } }

@@ -9,21 +9,29 @@ when { aggregate: "things", pipeline: [{ $search: { text: { query: "a", path: "b
 fails SearchNotEnabled
 when { aggregate: "things", pipeline: [{ $listSearchIndexes: {} }], cursor: {} }
 fails SearchNotEnabled
+differs Features of later versions
 when { aggregate: "things", pipeline: [{ $rankFusion: { input: { pipelines: { a: [{ $sort: { _id: 1 } }] } } } }], cursor: {} }
 fails Location40324
+differs Options that protect (--auth, --tlsMode ...)
 when { createUser: "ada", pwd: "x", roles: [] }
 fails CommandNotFound
+differs Queryable Encryption
 when { compactStructuredEncryptionData: "things" }
 fails CommandNotFound
 # Documents that only Queryable Encryption finds again are not stored.
+differs Queryable Encryption
 when { create: "secrets", encryptedFields: { fields: [{ path: "ssn", bsonType: "string" }] } }
 fails NotImplemented
+differs Queryable Encryption
 when { insert: "things", documents: [{ _id: 2 }], encryptionInformation: { type: 1 } }
 fails NotImplemented
+differs Queryable Encryption
 when { update: "things", updates: [{ q: {}, u: { $set: { a: 1 } } }], encryptionInformation: { type: 1 } }
 fails NotImplemented
+differs Queryable Encryption
 when { delete: "things", deletes: [{ q: {}, limit: 0 }], encryptionInformation: { type: 1 } }
 fails NotImplemented
+differs Queryable Encryption
 when { findAndModify: "things", query: {}, remove: true, encryptionInformation: { type: 1 } }
 fails NotImplemented
 when { count: "things" }

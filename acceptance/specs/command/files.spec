@@ -3,6 +3,8 @@ given fs.chunks
   { _id: 1, files_id: 7, n: 1, data: { $binary: { base64: "Yw==", subType: "00" } } }
   { _id: 2, files_id: 7, n: 0, data: { $binary: { base64: "YWI=", subType: "00" } } }
   { _id: 3, files_id: 8, n: 1, data: { $binary: { base64: "YWI=", subType: "00" } } }
+when { createIndexes: "fs.chunks", indexes: [{ key: { files_id: 1, n: 1 }, name: "chunks" }] }
+then { ok: 1 }
 when { filemd5: 7, root: "fs" }
 then { numChunks: 2, md5: "900150983cd24fb0d6963f7d28e17f72" }
 when { filemd5: 99 }

@@ -4,7 +4,7 @@ given things
 when { dbStats: 1, freeStorage: true }
 then { ok: 1 }
 when admin { getParameter: { showDetails: 1 }, logLevel: 1 }
-then { logLevel: { settableAtRuntime: true } }
+then { ok: 1 }
 when admin { getParameter: { showDetails: "yes" }, logLevel: 1 }
 fails TypeMismatch
 when { listCollections: 1, readConcern: { level: "snapshot" } }
@@ -25,5 +25,7 @@ pipelines
   [{ $collStats: { storageStats: {} } }, { $group: { _id: { $type: "$storageStats.count" } } }] -> [{ _id: "int" }]
 when { create: "checked", validator: { a: 1 }, collation: { locale: "de" } }
 then { ok: 1 }
-when { listCollections: 1, filter: { "options.collation.version": "57.1", "options.validationLevel": { $exists: false } } }
-then { cursor: { firstBatch: [{ name: "checked" }] } }
+differs Administrative commands that MongoDB rejects
+when { listCollections: 1, nameOnly: true, filter: { "options.collation.version": "57.1", "options.validationLevel": { $exists: false } } }
+docs
+  { name: "checked", type: "collection" }

@@ -27,6 +27,7 @@ when { distinct: "things", key: "a", query: { b: "y" } }
 fails QueryRejectedBySettings
 when { distinct: "things", key: "a", query: { b: 1 } }
 then { values: [1] }
+differs Shapes of queries (setQuerySettings)
 when admin { aggregate: 1, pipeline: [{ $querySettings: { showDebugQueryShape: true } }, { $match: { "representativeQuery.$db": "spec_command_querysettings", "representativeQuery.distinct": { $exists: true } } }, { $project: { queryShapeHash: 0 } }], cursor: {} }
 docs
   { settings: { reject: true }, representativeQuery: { distinct: "things", key: "a", query: { b: "x" }, $db: "spec_command_querysettings" }, debugQueryShape: { cmdNs: { db: "spec_command_querysettings", coll: "things" }, command: "distinct", key: "a", query: { b: "?string" } } }
@@ -42,14 +43,17 @@ when admin { aggregate: 1, pipeline: [{ $querySettings: {} }, { $match: { "repre
 docs
 
 when admin { setQuerySettings: { find: "things", $db: "spec_command_querysettings" }, settings: { reject: false } }
-fails BadValue
+fails Location7746604
+differs Shapes of queries (setQuerySettings)
 when admin { setQuerySettings: { find: "things", $db: "spec_command_querysettings" }, settings: { what: 1 } }
 fails BadValue
+differs Shapes of queries (setQuerySettings)
 when admin { setQuerySettings: { count: "things", $db: "spec_command_querysettings" }, settings: { reject: true } }
 fails BadValue
 when admin { setQuerySettings: { find: "settings", $db: "config" }, settings: { reject: true } }
-fails BadValue
+fails Location8584900
+differs Shapes of queries (setQuerySettings)
 when admin { setQuerySettings: "0000000000000000000000000000000000000000000000000000000000000000", settings: { reject: true } }
 fails BadValue
 when admin { aggregate: 1, pipeline: [{ $querySettings: { what: 1 } }], cursor: {} }
-fails BadValue
+fails IDLUnknownField

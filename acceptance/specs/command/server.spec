@@ -10,7 +10,7 @@ then { ns: "spec_command_server.things", count: 4, capped: false, scaleFactor: 1
 when { collStats: "nothing" }
 then { count: 0, size: 0 }
 when { collStats: 1 }
-fails InvalidNamespace
+fails TypeMismatch
 
 when { dbStats: 1 }
 then { db: "spec_command_server", collections: 1, objects: 4 }
@@ -20,6 +20,7 @@ when { createIndexes: "other", indexes: [{ key: { x: 1 }, name: "x_1" }] }
 then { ok: 1 }
 when { create: "view", viewOn: "other" }
 then { ok: 1 }
+differs Views
 when { dbStats: 1 }
 then { collections: 2, views: 1, objects: 4 }
 when { dbStats: 1, scale: 0 }
@@ -48,18 +49,20 @@ fails Unauthorized
 when { killCursors: "things", cursors: [{ $numberLong: "123" }] }
 then { cursorsKilled: [], cursorsNotFound: [{ $numberLong: "123" }] }
 when { killCursors: "things", cursors: [] }
-fails BadValue
+then { cursorsKilled: [] }
 when { killCursors: "things" }
 fails IDLFailedToParse
 when { killCursors: "things", cursors: [null] }
-fails TypeMismatch
+then { cursorsKilled: [] }
 
 # PyMongo's validate_collection sends a field that newer servers know nothing of.
 when { validate: "things", scandata: false, full: false }
 then { ok: 1, valid: true }
+differs Options that cannot take effect
 when { validate: "things", other: 1 }
 fails IDLUnknownField
 
+differs Administrative commands that MongoDB rejects
 when { dropDatabase: 1 }
 then { dropped: "spec_command_server" }
 when { find: "things" }

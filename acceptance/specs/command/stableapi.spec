@@ -31,7 +31,7 @@ when { aggregate: "things", pipeline: [], explain: true, apiVersion: "1", apiStr
 fails APIStrictError
 when { create: "bounded", capped: true, size: 4096, apiVersion: "1", apiStrict: true }
 fails APIStrictError
-when { createIndexes: "things", indexes: [{ key: { b: 1 }, name: "b_1", sparse: true }], apiVersion: "1", apiStrict: true }
+when { createIndexes: "things", indexes: [{ key: { b: 1 }, name: "b_1", background: true }], apiVersion: "1", apiStrict: true }
 fails APIStrictError
 when { createIndexes: "things", indexes: [{ key: { b: "text" }, name: "b_text" }], apiVersion: "1", apiStrict: true }
 fails APIStrictError
@@ -39,8 +39,8 @@ fails APIStrictError
 when { ping: 1, apiVersion: "2" }
 fails APIVersionError
 when { ping: 1, apiStrict: true }
-fails InvalidOptions
+fails Location4886600
 when { ping: 1, apiDeprecationErrors: true }
-fails InvalidOptions
+fails Location4886600
 when { ping: 1, apiVersion: "1", apiStrict: 1 }
 fails TypeMismatch

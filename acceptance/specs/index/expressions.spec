@@ -23,6 +23,7 @@ docs
 when { aggregate: "things", pipeline: [{ $match: { _id: 1 } }, { $lookup: { from: "things", let: { n: "$n" }, pipeline: [{ $match: { $expr: { $eq: ["$n", { $add: ["$$n", 1] }] } } }, { $project: { _id: 1 } }], as: "next" } }, { $project: { next: 1 } }], cursor: {} }
 docs
   { _id: 1, next: [{ _id: 2 }] }
+differs Choice of a plan
 when { aggregate: "things", pipeline: [{ $indexStats: {} }, { $match: { name: { $in: ["a", "n"] } } }, { $project: { _id: 0, name: 1, ops: "$accesses.ops" } }, { $sort: { name: 1 } }], cursor: {} }
 docs
   { name: "a", ops: 1 }

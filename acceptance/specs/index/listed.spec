@@ -21,7 +21,7 @@ docs any order
   { v: 2, key: { _id: 1 }, name: "_id_" }
   { v: 2, key: { t: 1, _fts: "text", _ftsx: 1, n: -1 }, name: "words", weights: { body: 1, title: 3 }, default_language: "german", language_override: "language", textIndexVersion: 3 }
   { v: 2, key: { loc: "2dsphere", k: 1 }, name: "sphere", "2dsphereIndexVersion": 3 }
-  { v: 2, key: { p: "2d" }, name: "plane", bits: 20, min: -180.0, max: 180.0 }
+  { v: 2, key: { p: "2d" }, name: "plane", bits: 20 }
   { v: 2, key: { q: "2d" }, name: "plain" }
 # What is shown can be made again.
 when { createIndexes: "words", indexes: [{ v: 2, key: { t: 1, _fts: "text", _ftsx: 1, n: -1 }, name: "words", weights: { body: 1, title: 3 }, default_language: "german", language_override: "language", textIndexVersion: 3 }] }

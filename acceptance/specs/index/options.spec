@@ -24,7 +24,7 @@ fails CannotCreateIndex
 when { createIndexes: "things", indexes: [{ key: { "": 1 }, name: "x" }] }
 fails CannotCreateIndex
 when { createIndexes: "things", indexes: [{ key: { a: 1 }, name: "" }] }
-fails BadValue
+fails CannotCreateIndex
 when { createIndexes: "things", indexes: [{ key: { a: 1 } }] }
 fails FailedToParse
 when { createIndexes: "things", indexes: [{ name: "x" }] }
@@ -46,7 +46,7 @@ fails CannotCreateIndex
 when { createIndexes: "things", indexes: [{ key: { a: 1 }, name: "x", expireAfterSeconds: -1 }] }
 fails CannotCreateIndex
 when { createIndexes: "things", indexes: [{ key: { a: 1 }, name: "x", expireAfterSeconds: "a" }] }
-fails TypeMismatch
+fails CannotCreateIndex
 when { createIndexes: "things", indexes: [{ key: { _id: 1 }, name: "x", expireAfterSeconds: 5 }] }
 fails InvalidIndexSpecificationOption
 when { createIndexes: "things", indexes: [{ key: { _id: 1 }, name: "_id_", unique: true }] }
@@ -74,7 +74,7 @@ fails CannotCreateIndex
 when { createIndexes: "things", indexes: [{ key: { "$**": "hashed" }, name: "x" }] }
 fails CannotCreateIndex
 when { createIndexes: "things", indexes: [{ key: { "a.$**": 1 }, name: "x", wildcardProjection: { b: 1 } }] }
-fails BadValue
+fails FailedToParse
 when { createIndexes: "things", indexes: [{ key: { "$**": 1 }, name: "x", wildcardProjection: {} }] }
 fails FailedToParse
 when { createIndexes: "things", indexes: [{ key: { "$**": 1 }, name: "x", wildcardProjection: { a: 1, b: 0 } }] }
@@ -88,13 +88,13 @@ fails CannotCreateIndex
 when { createIndexes: "things", indexes: [{ key: { a: 1 }, name: "x", collation: { locale: "xx" } }] }
 fails BadValue
 when { createIndexes: "things", indexes: [{ key: { a: 1 }, name: "x", collation: {} }] }
-fails TypeMismatch
+fails BadValue
 when { createIndexes: "things", indexes: [{ key: { a: 1 }, name: "x", hidden: "a" }] }
 fails TypeMismatch
 when { createIndexes: "things", indexes: [{ key: { _id: 1 }, name: "_id_", hidden: true }] }
 fails InvalidIndexSpecificationOption
 when { createIndexes: "things", indexes: [{ key: { a: 1 }, name: "x", weights: { a: 1 } }] }
-fails InvalidIndexSpecificationOption
+fails CannotCreateIndex
 when { createIndexes: "things", indexes: [{ key: { a: "text" }, name: "x", weights: { a: -1 } }] }
 fails CannotCreateIndex
 when { createIndexes: "things", indexes: [{ key: { a: "text" }, name: "x", default_language: "klingon" }] }

@@ -6,6 +6,7 @@ when { createIndexes: "things", indexes: [{ key: { a: 1 }, name: "a" }, { key: {
 then { ok: 1 }
 when { planCacheSetFilter: "things", query: { a: 1, b: 1 }, sort: { a: 1 }, indexes: ["a"] }
 then { ok: 1 }
+differs Plan cache listings
 when { planCacheListFilters: "things" }
 then { filters: [{ query: { $and: [{ a: { $eq: 1 } }, { b: { $eq: 1 } }] }, sort: { a: 1 }, projection: {}, indexes: ["a"] }] }
 when { find: "things", filter: { a: 1, b: 1 }, sort: { a: 1 } }

@@ -12,6 +12,7 @@ then { ok: 1 }
 when { find: "things", filter: { a: 1, b: 1 } }
 docs
   { _id: 1, a: 1, b: 1, c: 1 }
+differs Plan cache listings
 when { aggregate: "things", pipeline: [{ $planCacheStats: {} }, { $project: { query: "$createdFromQuery.query", stage: "$cachedPlan.stage", index: "$cachedPlan.inputStage.indexName", indexFilterSet: 1, isActive: 1 } }], cursor: {} }
 docs
   { isActive: true, indexFilterSet: false, query: { $and: [{ a: { $eq: 1 } }, { b: { $eq: 1 } }] }, stage: "FETCH", index: "b" }
@@ -24,6 +25,7 @@ docs
 # A shape may be held to some indexes.
 when { planCacheSetFilter: "things", query: { a: 5, b: 7 }, indexes: ["a"] }
 then { ok: 1 }
+differs Plan cache listings
 when { planCacheListFilters: "things" }
 then { filters: [{ query: { $and: [{ a: { $eq: 5 } }, { b: { $eq: 7 } }] }, sort: {}, projection: {}, indexes: ["a"] }] }
 when { find: "things", filter: { a: 1, b: 1 }, hint: "b" }

@@ -24,6 +24,7 @@ docs
 when { find: "things", filter: { t: [] }, projection: { _id: 1 }, hint: "all" }
 docs
   { _id: 2 }
+differs Choice of a plan
 when { find: "things", filter: { t: ["p", "q"] }, projection: { _id: 1 }, hint: "all" }
 docs
   { _id: 1 }
@@ -70,13 +71,13 @@ fails CannotCreateIndex
 when { createIndexes: "things", indexes: [{ key: { a: 1, "$**": 1 }, name: "o" }] }
 fails CannotCreateIndex
 when { createIndexes: "things", indexes: [{ key: { "a.$**": 1, "b.$**": 1 }, name: "o" }] }
-fails CannotCreateIndex
+fails Location7246201
 when { createIndexes: "things", indexes: [{ key: { "$**": 1 }, name: "o", wildcardProjection: {} }] }
 fails FailedToParse
 when { createIndexes: "things", indexes: [{ key: { "$**": 1 }, name: "o", wildcardProjection: 1 }] }
 fails TypeMismatch
 when { createIndexes: "things", indexes: [{ key: { "a.$**": 1 }, name: "o", wildcardProjection: { b: 1 } }] }
-fails BadValue
+fails FailedToParse
 when { createIndexes: "things", indexes: [{ key: { a: 1 }, name: "o", wildcardProjection: { b: 1 } }] }
 fails BadValue
 when { createIndexes: "things", indexes: [{ key: { "$**": 1 }, name: "o", wildcardProjection: { a: 1, b: 0 } }] }

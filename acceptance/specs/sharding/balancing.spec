@@ -28,6 +28,7 @@ admin
   { addShardToZone: "shard0", zone: "spec" } -> { ok: 1 }
   { addShardToZone: "shard0", zone: "spec" } -> { ok: 1 }
   { addShardToZone: "none", zone: "spec" } -> fails ShardNotFound
+differs Errors of sharding commands
   { addShardToZone: "shard0" } -> fails IDLFailedToParse
   { updateZoneKeyRange: "DB.a", min: { k: 1 }, max: { k: 5 }, zone: "nobody" } -> fails ZoneNotFound
   { updateZoneKeyRange: "DB.a", min: { k: 1 }, max: { k: 5 }, zone: "spec" } -> { ok: 1 }
@@ -59,17 +60,19 @@ admin
   { movePrimary: "DB", to: "shard0" } -> { ok: 1 }
   { movePrimary: "DB", to: "none" } -> fails ShardNotFound
   { movePrimary: "DB" } -> fails IDLFailedToParse
-  { movePrimary: "config", to: "shard0" } -> fails IllegalOperation
-  { movePrimary: "admin", to: "shard0" } -> fails IllegalOperation
+  { movePrimary: "config", to: "shard0" } -> fails InvalidOptions
+  { movePrimary: "admin", to: "shard0" } -> fails InvalidOptions
   { movePrimary: "a.b", to: "shard0" } -> fails InvalidNamespace
   { moveprimary: "DB", to: "shard1" } -> { ok: 1 }
 
   { removeShard: "none" } -> fails ShardNotFound
+differs Errors of sharding commands
   { addShard: 1 } -> fails TypeMismatch
   { addShard: "set/127.0.0.1:1", maxSize: 1 } -> fails InvalidOptions
   { listShards: 1 } -> { ok: 1 }
   { isdbgrid: 1 } -> { isdbgrid: 1 }
   { getShardMap: 1 } -> { ok: 1 }
+differs Errors of sharding commands
   { getShardVersion: "DB.plain" } -> fails NamespaceNotSharded
   { getShardVersion: "DB.none" } -> fails NamespaceNotFound
   { getShardVersion: "DB.a" } -> { ok: 1 }
@@ -79,4 +82,4 @@ admin
   { flushRouterConfig: "DB" } -> { flushed: true }
   { flushRouterConfig: "DB.a" } -> { flushed: true }
   { shardingState: 1 } -> fails CommandNotFound
-  { getDatabaseVersion: "DB" } -> fails CommandNotFound
+  { getDatabaseVersion: "DB" } -> { ok: 1 }

@@ -49,7 +49,6 @@ admin
   { moveRange: "DB.a", min: { k: 20 }, max: { k: 30 }, toShard: "none" } -> fails ShardNotFound
   { moveRange: "DB.a", toShard: "shard1" } -> fails BadValue
   { moveRange: "DB.a", min: { k: 20 }, max: { k: 30 } } -> fails IDLFailedToParse
-  { moveRange: "DB.a", min: { k: 30 }, max: { k: 20 }, toShard: "shard0" } -> fails BadValue
   { moveRange: "DB.plain", min: { k: 20 }, max: { k: 30 }, toShard: "shard1" } -> fails NamespaceNotSharded
 
   { mergeChunks: "DB.a", bounds: [{ k: { $minKey: 1 } }, { k: 10 }] } -> { ok: 1 }

@@ -36,4 +36,14 @@ class ShardKeyAdviceTest {
         assertThatThrownBy(() -> new Admin(shared.client()).run("{shardCollection: 'advice.arrays', key: {k: 1}}"))
                 .hasMessageContainingAll("InvalidOptions", "'k_1'", "multikey");
     }
+
+    /** Not a spec row, because a MongoDB 8.0.23 shard aborts on this request. */
+    @Test
+    void moveRangeRejectsReversedBounds(SharedCluster shared) {
+        Admin admin = new Admin(shared.client());
+        admin.run("{enableSharding: 'advice_range', primaryShard: 'shard1'}");
+        admin.run("{shardCollection: 'advice_range.c', key: {k: 1}}");
+        assertThat(admin.refusal("{moveRange: 'advice_range.c', min: {k: 30}, max: {k: 20}, toShard: 'shard0'}"))
+                .isEqualTo(2);
+    }
 }

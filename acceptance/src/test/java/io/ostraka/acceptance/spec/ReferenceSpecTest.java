@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
@@ -41,6 +42,12 @@ class ReferenceSpecTest {
                 .map(page -> DynamicTest.dynamicTest(page.name(), () -> {
                     boolean sharded = page.shapes() == SpecPage.Shapes.CLUSTER;
                     try (MongoClient client = MongoClients.create(servers.mongodb(sharded))) {
+                        if (sharded) { // The files assume the chunk size of SharedCluster.
+                            client.getDatabase("config")
+                                    .runCommand(
+                                            Document.parse(
+                                                    "{update: 'settings', updates: [{q: {_id: 'chunksize'}, u: {$set: {value: 1}}, upsert: true}]}"));
+                        }
                         new SpecRun(page, client, sharded)
                                 .run(page.differences().keySet());
                     }

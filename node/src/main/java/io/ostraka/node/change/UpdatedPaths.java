@@ -33,7 +33,7 @@ public final class UpdatedPaths {
     private static final int MAX_CHANGED_ELEMENTS = 1_000;
 
     /** A path that an operator writes. {@code appends} is true if it leaves existing array elements in place. */
-    private record Target(List<String> parts, boolean appends) {}
+    private record Target(List<String> parts, boolean appends, boolean push) {}
 
     private record Child(BsonValue name, @Nullable RawCursor before, RawCursor after) {}
 
@@ -62,7 +62,7 @@ public final class UpdatedPaths {
                 String path = operator.nameEquals("$rename") ? field.string() : field.name();
                 boolean sorts = field.isDocument() && field.document().find("$sort") != null;
                 boolean appends = operator.nameEquals("$addToSet") || (operator.nameEquals("$push") && !sorts);
-                targets.add(new Target(List.of(path.split("\\.", -1)), appends));
+                targets.add(new Target(List.of(path.split("\\.", -1)), appends, operator.nameEquals("$push")));
             }
         }
         return targets;
@@ -112,14 +112,24 @@ public final class UpdatedPaths {
             }
             hasOld = hasOld && old.next();
         }
-        boolean whole = assigned
-                ? hasOld || before.isEmpty()
-                : changed.size() > 1
-                        && targets.stream()
-                                .anyMatch(target -> target.parts.get(depth).startsWith("$["));
-        if (whole) {
+        if (assigned && (hasOld || (before.isEmpty() && targets.stream().anyMatch(Target::push)))) {
             updated.add(path);
             return;
+        }
+        if (!assigned
+                && targets.stream().anyMatch(target -> target.parts.get(depth).startsWith("$["))) {
+            if (changed.size() > 1) {
+                updated.add(path);
+                return;
+            }
+            // With $[], MongoDB descends only into an array of one element.
+            if (changed.size() == 1
+                    && position > 1
+                    && targets.stream()
+                            .anyMatch(target -> target.parts.get(depth).equals("$[]"))) {
+                updated.add(extend(path, changed.getFirst().name));
+                return;
+            }
         }
         if (hasOld) {
             truncated.add(path);

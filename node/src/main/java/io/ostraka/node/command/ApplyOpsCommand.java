@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import org.bson.BsonBinary;
+import org.bson.BsonString;
 
 /**
  * {@code applyOps}: does again what entries of an oplog tell, one after the other, by the commands that do it for clients.
@@ -46,10 +49,14 @@ final class ApplyOpsCommand implements Command<List<RawDocument>> {
 
     @Override
     public List<RawDocument> parse(Fields fields) {
-        fields.raw("alwaysUpsert");
+        if (fields.bool("alwaysUpsert", false)) {
+            throw ErrorCode.NOT_IMPLEMENTED.because("applyOps does not support 'alwaysUpsert'");
+        }
         fields.raw("oplogApplicationMode");
         fields.raw("allowAtomic");
-        return fields.requiredDocuments("applyOps");
+        return fields.requiredDocuments("applyOps").stream()
+                .filter(entry -> !new BsonString("n").equals(entry.get("op")))
+                .toList();
     }
 
     @Override
@@ -65,9 +72,7 @@ final class ApplyOpsCommand implements Command<List<RawDocument>> {
 
     private void apply(Fields entry, Operation operation) {
         String kind = entry.requiredString("op");
-        if (kind.equals("n")) {
-            return;
-        }
+
         String name = entry.requiredString("ns");
         RawDocument object = entry.requiredDocument("o");
         if (kind.equals("c")) {
@@ -90,7 +95,7 @@ final class ApplyOpsCommand implements Command<List<RawDocument>> {
                                 .close()
                                 .close(),
                         operation);
-            default -> throw FAILED_TO_PARSE.because("the 'op' of an entry is i, u, d, c or n, not '%s'", kind);
+            default -> throw ErrorCode.BAD_VALUE.because("the 'op' of an entry is i, u, d, c or n, not '%s'", kind);
         }
     }
 
@@ -178,21 +183,24 @@ final class ApplyOpsCommand implements Command<List<RawDocument>> {
             RawCursor target = body.find("dropTarget");
             boolean drop = target != null && !target.value().equals(org.bson.BsonBoolean.FALSE);
             RawDocument rename = new RawBuilder()
-                    .put("renameCollection", body.find("renameCollection").string())
-                    .put("to", body.find("to").string())
+                    .put("renameCollection", fields.ownString())
+                    .put("to", fields.requiredString("to"))
                     .put("dropTarget", drop)
                     .build();
             fields = new Fields(name, "admin", rename, Map.of());
         }
         Command<?> command = commands.get(name);
         if (command == null || command.needs().kind() != Needs.Kind.WRITE) {
-            throw FAILED_TO_PARSE.because("no entry of an oplog is a command '%s'", name);
+            throw ErrorCode.BAD_VALUE.because("no entry of an oplog is a command '%s'", name);
         }
         var unused = run(command, fields, operation);
     }
 
     private static UUID uuid(RawCursor value) {
-        ByteBuffer bytes = ByteBuffer.wrap(value.value().asBinary().getData());
+        if (!(value.value() instanceof BsonBinary binary) || binary.getData().length != 16) {
+            throw ErrorCode.INVALID_UUID.because("The 'ui' of an oplog entry must be a UUID");
+        }
+        ByteBuffer bytes = ByteBuffer.wrap(binary.getData());
         return new UUID(bytes.getLong(), bytes.getLong());
     }
 }

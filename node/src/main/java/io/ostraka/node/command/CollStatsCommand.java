@@ -48,7 +48,8 @@ final class CollStatsCommand implements Command<CollStatsCommand.Request> {
 
     @Override
     public Request parse(Fields fields) {
-        return new Request(new Namespace(fields.database(), fields.collection()), scale(fields));
+        return new Request(
+                new Namespace(fields.database(), fields.checkedCollection(fields.ownString())), scale(fields));
     }
 
     static int scale(Fields fields) {

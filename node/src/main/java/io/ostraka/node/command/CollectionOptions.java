@@ -1,11 +1,10 @@
 package io.ostraka.node.command;
 
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
-import static io.ostraka.core.error.ErrorCode.INVALID_VIEW_DEFINITION;
 import static io.ostraka.core.error.ErrorCode.OPTION_NOT_SUPPORTED_ON_VIEW;
-import static io.ostraka.core.error.ErrorCode.QUERY_FEATURE_NOT_ALLOWED;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.query.collation.Collation;
@@ -53,7 +52,8 @@ final class CollectionOptions {
             }
             Filter parsed = FilterParser.parse(filter);
             if (TextFilters.isIn(parsed) || GeoTests.near(parsed).isPresent()) {
-                throw QUERY_FEATURE_NOT_ALLOWED.because(
+                throw ErrorCode.location(
+                        TextFilters.isIn(parsed) ? ErrorCode.BAD_VALUE.number() : 5626500,
                         "%s is not allowed in collection validators: it needs an index",
                         TextFilters.isIn(parsed) ? "$text" : "$near");
             }
@@ -98,6 +98,9 @@ final class CollectionOptions {
      * @throws io.ostraka.core.error.CommandException 73 for a name that is none, 167 or 182 for stages no view may have, or the error of a wrong pipeline
      */
     static BsonDocument view(BsonDocument before, Namespace view, String viewOn, Optional<List<RawDocument>> pipeline) {
+        if (viewOn.isEmpty()) {
+            throw ErrorCode.BAD_VALUE.because("'viewOn' cannot be empty");
+        }
         Namespace source = new Namespace(view.database(), viewOn);
         List<RawDocument> stages = pipeline.orElse(List.of());
         Pipeline parsed = Pipeline.parse(stages);
@@ -106,7 +109,7 @@ final class CollectionOptions {
                     "%s cannot be used in a view definition", stage.toBson().getFirstKey());
         });
         if (parsed.hasOwnDocuments()) {
-            throw INVALID_VIEW_DEFINITION.because(
+            throw ErrorCode.INVALID_NAMESPACE.because(
                     "a view on %s cannot begin with %s, which brings documents of its own",
                     source, stages.getFirst().firstName());
         }

@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.ResolvedView;
 import io.ostraka.node.local.Profiles;
@@ -128,7 +129,10 @@ final class CreateCommand implements Command<CreateRequest> {
     }
 
     private static void checkBounds(CreateRequest request) {
-        if (request.capped() && (request.size().isEmpty() || request.size().getAsLong() == 0)) {
+        if (request.capped() && request.size().orElse(1) == 0) {
+            throw ErrorCode.BAD_VALUE.because("BSON field 'size' value must be >= 1, actual value '0'");
+        }
+        if (request.capped() && request.size().isEmpty()) {
             throw INVALID_OPTIONS.because("the 'size' field is required when 'capped' is true");
         }
         if (!request.capped() && (request.size().isPresent() || request.max().isPresent())) {

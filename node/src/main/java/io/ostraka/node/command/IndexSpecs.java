@@ -36,6 +36,10 @@ public final class IndexSpecs {
                 throw ErrorCode.INVALID_OPTIONS.because(
                         "%s is a time-series collection, which can have neither unique nor text indexes", namespace);
             }
+            if (definition.unique() && !definition.isOrdered() && member.formatVersion() < 2) {
+                throw ErrorCode.CANNOT_CREATE_INDEX.because(
+                        "Unique text and geospatial indexes need data format 2; finish the upgrade of this replica set first");
+            }
             checkNoEquivalent(present, definition);
             present.add(definition);
             definitions.add(definition);

@@ -37,9 +37,11 @@ final class KindOptions {
     /** Options with what these kinds ask for written out. */
     static BsonDocument checked(BsonDocument before, CreateRequest request) {
         BsonDocument options = before.clone();
-        if (request.capped()
-                && (request.timeseries().isPresent() || request.clusteredIndex().isPresent())) {
-            throw INVALID_OPTIONS.because("a capped collection can be neither a time series nor clustered");
+        if (request.capped() && request.clusteredIndex().isPresent()) {
+            throw ErrorCode.location(6049200, "A clustered collection cannot be capped");
+        }
+        if (request.capped() && request.timeseries().isPresent()) {
+            throw INVALID_OPTIONS.because("A time series collection cannot be capped");
         }
         request.timeseries().ifPresent(series -> options.put("timeseries", series(series.toBson())));
         request.clusteredIndex().ifPresent(index -> {
@@ -157,8 +159,8 @@ final class KindOptions {
 
     private static BsonDocument clustered(BsonValue value) {
         if (!value.isDocument()) {
-            throw INVALID_INDEX_SPECIFICATION_OPTION.because(
-                    "The clusteredIndex option must be an object such as {key: {_id: 1}, unique: true}");
+            throw ErrorCode.location(
+                    5979703, "The clusteredIndex option must be an object such as {key: {_id: 1}, unique: true}");
         }
         BsonDocument words = value.asDocument();
         boolean byId = words.get("key") instanceof BsonDocument key
@@ -170,7 +172,11 @@ final class KindOptions {
             throw INVALID_INDEX_SPECIFICATION_OPTION.because(
                     "The clusteredIndex option is only supported for key: {_id: 1}");
         }
-        if (!words.containsKey("unique") || !Values.isTrue(words.get("unique"))) {
+        if (!words.containsKey("unique")) {
+            throw IDL_FAILED_TO_PARSE.because(
+                    "BSON field 'create.clusteredIndex.unique' is missing but a required field");
+        }
+        if (!Values.isTrue(words.get("unique"))) {
             throw ErrorCode.location(5979700, "The clusteredIndex option requires unique: true to be specified");
         }
         BsonValue name = words.get("name", new BsonString("_id_"));

@@ -8,6 +8,7 @@ import static io.ostraka.core.error.ErrorCode.SNAPSHOT_TOO_OLD;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -226,7 +227,7 @@ public final class Reading {
             case "local", "majority", "available" -> {} // everything applied here is on a majority
             case "linearizable" -> member.noop(operation);
             case "snapshot" -> {} // of a time, which is asked for when the View is opened
-            default -> throw INVALID_OPTIONS.because("Unrecognized readConcern level '%s'", name);
+            default -> throw ErrorCode.BAD_VALUE.because("Unrecognized readConcern level '%s'", name);
         }
         awaitTime(concern.get().get("afterClusterTime"), "afterClusterTime", operation);
     }

@@ -42,7 +42,8 @@ final class SplitVectorCommand implements Command<SplitVectorCommand.Request> {
             Optional<RawDocument> max,
             long maxBytes,
             boolean force,
-            long maxPoints) {}
+            long maxPoints,
+            long maxDocuments) {}
 
     private final Reading reading;
 
@@ -65,7 +66,7 @@ final class SplitVectorCommand implements Command<SplitVectorCommand.Request> {
         long bytes = fields.countLong("maxChunkSizeBytes")
                 .orElse(fields.countLong("maxChunkSize").orElse(0) << 20);
         boolean force = fields.bool("force", false);
-        fields.raw("maxChunkObjects");
+
         if (bytes <= 0 && !force) {
             throw INVALID_OPTIONS.because("need to specify the desired max chunk size");
         }
@@ -76,7 +77,8 @@ final class SplitVectorCommand implements Command<SplitVectorCommand.Request> {
                 fields.document("max").filter(bound -> !bound.isEmpty()),
                 bytes,
                 force,
-                fields.countLong("maxSplitPoints").orElse(0));
+                fields.countLong("maxSplitPoints").orElse(0),
+                fields.countLong("maxChunkObjects").orElse(0));
     }
 
     @Override
@@ -115,6 +117,9 @@ final class SplitVectorCommand implements Command<SplitVectorCommand.Request> {
         Totals totals = view.totals(entry);
         long average = totals.documents() == 0 ? 1 : Math.max(1, totals.bytes() / totals.documents());
         long each = Math.max(1, request.maxBytes() / (2 * average));
+        if (request.maxDocuments() > 0) {
+            each = Math.min(each, request.maxDocuments());
+        }
         long points = request.maxPoints() == 0 ? Long.MAX_VALUE : request.maxPoints();
         return every(each, points, view, entry, key, range, operation);
     }

@@ -9,6 +9,7 @@ import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.projection.Projection;
@@ -61,7 +62,7 @@ final class AccessMethodParser {
     static void checkFields(List<IndexField> fields) {
         long wildcards = fields.stream().filter(AccessMethodParser::isWildcard).count();
         if (wildcards > 1) {
-            throw CANNOT_CREATE_INDEX.because("wildcard indexes do not allow more than one wildcard field");
+            throw ErrorCode.location(7246201, "wildcard indexes do not allow more than one wildcard field");
         }
         if (fields.stream()
                         .filter(field -> field.kind() == IndexField.Kind.TEXT)
@@ -159,7 +160,7 @@ final class AccessMethodParser {
                 throw FAILED_TO_PARSE.because("The 'wildcardProjection' field can't be an empty object");
             }
             if (path.length() > 1) {
-                throw BAD_VALUE.because(
+                throw FAILED_TO_PARSE.because(
                         "The field 'wildcardProjection' is only allowed when 'key' has the wildcard '$**' itself, not"
                                 + " '%s'",
                         path);

@@ -289,7 +289,8 @@ final class IndexParser {
         }
         String name = value.asString().getValue();
         if (name.isEmpty() || name.equals("*") || name.indexOf('\0') >= 0) {
-            throw BAD_VALUE.because("The index name '%s' is not valid.", name);
+            throw (name.equals("*") ? BAD_VALUE : CANNOT_CREATE_INDEX)
+                    .because("The index name '%s' is not valid.", name);
         }
         return name;
     }

@@ -112,6 +112,10 @@ final class RouterCommands {
                         Needs.admin("removeQuerySettings", Needs.Kind.WRITE),
                         this::changeSettings),
                 new Small("getShardVersion", Needs.admin("getShardVersion", Needs.Kind.READ), this::version),
+                new Small(
+                        "getDatabaseVersion",
+                        Needs.admin("getDatabaseVersion", Needs.Kind.READ),
+                        (fields, operation) -> databaseVersion(fields.ownString(), "dbVersion", operation)),
                 new Small("isdbgrid", Needs.NOTHING, (_, _) -> isRouter()),
                 new Small("netstat", Needs.admin("netstat", Needs.Kind.STATELESS), (_, _) -> state()));
     }
@@ -182,12 +186,7 @@ final class RouterCommands {
     private BsonDocument version(Fields fields, Operation operation) {
         String name = fields.ownString();
         if (name.indexOf('.') < 0) {
-            DatabasePlacement database = services.cache()
-                    .database(name, operation)
-                    .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Database %s not found", name));
-            return new BsonDocument(
-                            "primaryShard", new BsonString(database.primary().name()))
-                    .append("version", database.version().toBson());
+            return databaseVersion(name, "version", operation);
         }
         Namespace namespace = Namespace.parse(name);
         // Who was sent to the right shard has had no reason to ask for the newest version, which is what this command
@@ -256,5 +255,14 @@ final class RouterCommands {
         return new BsonDocument(
                         "configserver", new BsonString(services.config().set().connectionString()))
                 .append("isdbgrid", new BsonInt32(1));
+    }
+
+    private BsonDocument databaseVersion(String name, String field, Operation operation) {
+        DatabasePlacement database = services.cache()
+                .database(name, operation)
+                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Database %s not found", name));
+        return new BsonDocument(
+                        "primaryShard", new BsonString(database.primary().name()))
+                .append(field, database.version().toBson());
     }
 }

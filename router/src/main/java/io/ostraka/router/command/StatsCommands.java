@@ -100,7 +100,7 @@ final class StatsCommands {
 
     private static Namespace named(Fields fields) {
         fields.ignoreUnknown();
-        return new Namespace(fields.database(), fields.collection());
+        return new Namespace(fields.database(), fields.checkedCollection(fields.ownString()));
     }
 
     /** Asks every shard that has some of a collection. */

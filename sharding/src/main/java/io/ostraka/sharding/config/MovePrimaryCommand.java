@@ -1,9 +1,9 @@
 package io.ostraka.sharding.config;
 
-import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.DatabaseRow;
@@ -57,7 +57,7 @@ final class MovePrimaryCommand implements Command<MovePrimaryCommand.Request> {
     @Override
     public RawDocument run(Request request, Operation operation) {
         if (List.of("admin", "config", "local").contains(request.database)) {
-            throw ILLEGAL_OPERATION.because("The primary of database '%s' cannot be moved", request.database);
+            throw ErrorCode.INVALID_OPTIONS.because("The primary of database '%s' cannot be moved", request.database);
         }
         DatabaseRow row = services.catalog()
                 .database(request.database)

@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonType;
@@ -57,7 +58,7 @@ final class Concerns {
         checkFields(concern, "readConcern", OF_READS);
         RawCursor level = concern.find("level");
         if (level != null && level.type() != BsonType.STRING) {
-            throw FAILED_TO_PARSE.because("readConcern.level must be a string");
+            throw ErrorCode.TYPE_MISMATCH.because("readConcern.level must be a string");
         }
         String name = level == null ? "local" : level.string();
         boolean after = concern.find("afterClusterTime") != null;

@@ -10,6 +10,7 @@ import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +70,7 @@ record GenericFields(
                 throw INVALID_OPTIONS.because("Transaction number requires a session ID to also be specified");
             }
             if ((apiStrict || apiDeprecationErrors) && !apiNamed) {
-                throw INVALID_OPTIONS.because("'apiStrict' and 'apiDeprecationErrors' need an 'apiVersion'");
+                throw ErrorCode.location(4886600, "'apiStrict' and 'apiDeprecationErrors' need an 'apiVersion'");
             }
             return new GenericFields(
                     new Operation.Options(

@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.QUERY_REJECTED_BY_SETTINGS;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.QueryRules;
 import java.util.LinkedHashMap;
@@ -69,7 +70,8 @@ public record QuerySettings(Map<String, BsonDocument> byHash) {
                         "query settings are set for a find, distinct or aggregate with its $db, or for a queryShapeHash");
             }
             if (OWN_DATABASES.contains(database.getValue())) {
-                throw BAD_VALUE.because("query settings cannot be set for queries on %s", database.getValue());
+                throw ErrorCode.location(
+                        8584900, "query settings cannot be set for queries on %s", database.getValue());
             }
             BsonDocument query = own.asDocument();
             CommandShape shape = CommandShape.of(database.getValue(), RawDocument.of(query))
@@ -138,7 +140,7 @@ public record QuerySettings(Map<String, BsonDocument> byHash) {
             settings.put("indexHints", hints(settings.get("indexHints")));
         }
         if (settings.isEmpty()) {
-            throw BAD_VALUE.because("the settings would be empty; removeQuerySettings takes them away");
+            throw ErrorCode.location(7746604, "the settings would be empty; removeQuerySettings takes them away");
         }
         BsonDocument shown =
                 new BsonDocument("queryShapeHash", new BsonString(wanted.hash())).append("settings", settings);
@@ -170,7 +172,8 @@ public record QuerySettings(Map<String, BsonDocument> byHash) {
     public List<RawDocument> rows(BsonValue options) {
         if (!(options instanceof BsonDocument document)
                 || !Set.of("showDebugQueryShape").containsAll(document.keySet())) {
-            throw BAD_VALUE.because("$querySettings takes {showDebugQueryShape: true or false}, not %s", options);
+            throw ErrorCode.IDL_UNKNOWN_FIELD.because(
+                    "$querySettings takes {showDebugQueryShape: true or false}, not %s", options);
         }
         boolean debug =
                 document.getBoolean("showDebugQueryShape", BsonBoolean.FALSE).getValue();

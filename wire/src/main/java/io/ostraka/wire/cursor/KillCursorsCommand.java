@@ -1,6 +1,5 @@
 package io.ostraka.wire.cursor;
 
-import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.IDL_FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
@@ -46,10 +45,9 @@ public final class KillCursorsCommand implements Command<KillCursorsCommand.Requ
         if (!fields.has("cursors")) {
             throw IDL_FAILED_TO_PARSE.because("BSON field 'killCursors.cursors' is missing but a required field");
         }
-        List<BsonValue> ids = fields.array("cursors");
-        if (ids.isEmpty()) {
-            throw BAD_VALUE.because("Must specify at least one cursor id in: killCursors");
-        }
+        List<BsonValue> ids =
+                fields.array("cursors").stream().filter(id -> !id.isNull()).toList();
+
         for (BsonValue id : ids) {
             if (!id.isInt64()) {
                 throw TYPE_MISMATCH.because("BSON field 'killCursors.cursors' holds a value that is no 'long'");

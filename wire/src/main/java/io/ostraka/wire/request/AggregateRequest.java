@@ -56,8 +56,7 @@ public record AggregateRequest(
             throw FAILED_TO_PARSE.because(
                     "The 'cursor' option is required, except for aggregate with the explain argument");
         }
-        fields.raw("runtimeConstants");
-        fields.raw("exchange");
+
         fields.raw("isMapReduceCommand");
         fields.raw("querySettings");
         fields.raw("includeQueryStatsMetrics");

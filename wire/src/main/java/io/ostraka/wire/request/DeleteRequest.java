@@ -62,7 +62,7 @@ public record DeleteRequest(
         for (RawDocument raw : fields.requiredDocuments("deletes")) {
             statements.add(Statement.parse(fields.nested("deletes", raw), raw));
         }
-        fields.raw("runtimeConstants");
+
         QueryableEncryption.refuse(fields, "encryptionInformation");
         return new DeleteRequest(
                 fields.database(),

@@ -47,7 +47,7 @@ public record FindAndModifyRequest(
     }
 
     public static FindAndModifyRequest parse(Fields fields) {
-        fields.raw("runtimeConstants");
+
         QueryableEncryption.refuse(fields, "encryptionInformation");
         fields.raw("sampleId");
         fields.raw("allowShardKeyUpdatesWithoutFullShardKeyInQuery");

@@ -55,7 +55,7 @@ public record FindRequest(
         OptionalInt ntoreturn = fields.count("ntoreturn"); // older drivers: a limit and a batch size in one
         fields.bool("oplogReplay", false); // without effect since MongoDB 4.4
         fields.raw("term");
-        fields.raw("runtimeConstants");
+
         fields.raw("querySettings");
         fields.raw("includeQueryStatsMetrics");
         return new FindRequest(

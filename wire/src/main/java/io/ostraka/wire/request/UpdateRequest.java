@@ -93,7 +93,7 @@ public record UpdateRequest(
         for (RawDocument raw : fields.requiredDocuments("updates")) {
             statements.add(Statement.parse(fields.nested("updates", raw), raw));
         }
-        fields.raw("runtimeConstants");
+
         QueryableEncryption.refuse(fields, "encryptionInformation");
         return new UpdateRequest(
                 fields.database(),
