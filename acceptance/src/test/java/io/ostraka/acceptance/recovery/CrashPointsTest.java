@@ -85,12 +85,14 @@ class CrashPointsTest {
         acknowledged.clear();
         try (MemberProcess first = member(directory.resolve("first"), true);
                 MemberProcess second = member(directory.resolve("second"), true);
-                MongoClient peer = MongoClients.create("mongodb://" + first.address() + "/?directConnection=true");
+                MongoClient peer = connect(first);
                 Mongod victim = new Mongod(directory.resolve("victim"), "--replSet", "rs", "--oplogSize", "4")) {
             if (scenario == Scenario.GROWTH) {
                 member(directory.resolve("victim"), false).close();
             }
-            victim.startWithDebugger();
+            if (scenario != Scenario.CHECKPOINT_INSTALLATION) {
+                victim.startWithDebugger();
+            }
             Runnable operation = prepare(scenario, victim, peer, first.address(), second.address());
             CrashInjector injector = new CrashInjector(victim, crashesAt);
             try (injector) {
@@ -100,15 +102,12 @@ class CrashPointsTest {
                     done.join();
                 }
             }
-            try {
-                victim.kill();
-                victim.start();
-                verify(scenario, victim, peer, first.address());
+            victim.kill();
+            try (MemberProcess restarted = inThisJvm(victim);
+                    MongoClient client = connect(restarted)) {
+                verify(scenario, client, victim.address(), peer, first.address());
             } catch (RuntimeException | AssertionError e) {
-                throw new AssertionError(
-                        "After a crash at " + injector.crashedAt() + "\n"
-                                + victim.process().output(),
-                        e);
+                throw new AssertionError("After a crash at " + injector.crashedAt(), e);
             }
             return injector.crashedAt();
         }
@@ -136,42 +135,44 @@ class CrashPointsTest {
                 insert(peer, 28, 500_000);
                 yield () -> {
                     reconfigure(peer, 2, first, second, victim.address());
-                    awaitCopy(peer, victim);
+                    awaitCopy(peer, victim.client());
                 };
             }
             case CHECKPOINT_INSTALLATION -> {
                 CuttingProxy proxy = new CuttingProxy();
                 proxies.add(proxy);
                 proxy.lead(victim.port());
-                initiate(peer, first, second, proxy.address());
-                insert(peer, 3, 100);
-                awaitCopy(peer, victim);
-                victim.kill();
-                insert(peer, 40, 500_000);
+                try (MemberProcess early = inThisJvm(victim);
+                        MongoClient copy = connect(early)) {
+                    initiate(peer, first, second, proxy.address());
+                    insert(peer, 3, 100);
+                    awaitCopy(peer, copy);
+                }
+                insert(peer, 28, 500_000);
                 proxy.lead(ChildProcess.freePorts(1));
                 victim.startWithDebugger();
                 yield () -> {
                     proxy.lead(victim.port());
-                    awaitCopy(peer, victim);
+                    awaitCopy(peer, victim.client());
                 };
             }
         };
     }
 
-    private void verify(Scenario scenario, Mongod victim, MongoClient peer, String peerAddress) {
-        MongoClient primary = scenario == Scenario.INITIAL_SYNC || scenario == Scenario.CHECKPOINT_INSTALLATION
-                ? peer
-                : victim.client();
+    private void verify(
+            Scenario scenario, MongoClient victim, String victimAddress, MongoClient peer, String peerAddress) {
+        MongoClient primary =
+                scenario == Scenario.INITIAL_SYNC || scenario == Scenario.CHECKPOINT_INSTALLATION ? peer : victim;
         awaitPrimary(primary);
         if (scenario == Scenario.GROWTH) {
-            reconfigure(primary, 10, victim.address(), peerAddress);
+            reconfigure(primary, 10, victimAddress, peerAddress);
         }
         if (scenario == Scenario.INDEX_BUILD) {
             data(primary).createIndex(new Document("n", 1));
         }
         insert(primary, 1, 1);
         String expected = hash(primary);
-        for (MongoClient member : List.of(peer, victim.client())) {
+        for (MongoClient member : List.of(peer, victim)) {
             Awaiting.await(() -> hasHash(member, expected));
             assertThat(data(member).distinct("_id", Integer.class).into(new ArrayList<>()))
                     .containsAll(acknowledged);
@@ -180,9 +181,9 @@ class CrashPointsTest {
         }
     }
 
-    private static void awaitCopy(MongoClient primary, Mongod member) {
+    private static void awaitCopy(MongoClient primary, MongoClient member) {
         String expected = hash(primary);
-        Awaiting.await(() -> hasHash(member.client(), expected));
+        Awaiting.await(() -> hasHash(member, expected));
     }
 
     private synchronized void insert(MongoClient client, int count, int bytes) {
@@ -193,9 +194,22 @@ class CrashPointsTest {
         }
     }
 
+    private static MongoClient connect(MemberProcess member) {
+        return MongoClients.create("mongodb://" + member.address() + "/?directConnection=true");
+    }
+
+    /** Runs the victim without the cost of starting a JVM, for the phases in which it is not killed. */
+    private MemberProcess inThisJvm(Mongod victim) {
+        return member(root.resolve("run/victim"), true, victim.port());
+    }
+
     private MemberProcess member(Path directory, boolean waits) {
+        return member(directory, waits, 0);
+    }
+
+    private MemberProcess member(Path directory, boolean waits, int port) {
         return MemberProcess.start(
-                InProcess.settings(0, Optional.empty()),
+                InProcess.settings(port, Optional.empty()),
                 new MemberProcess.Settings(
                         MemberProcess.Kind.ALONE,
                         directory,
