@@ -26,10 +26,12 @@ final class AggregationDifferences {
             operators("toDate|convert|date\\w+|dayOf\\w+|iso\\w+|year|month|week|hour|minute|second");
     private static final Pattern SORT_THROUGH_ARRAY = Pattern.compile("\"sortBy\": \\{\"(a\\.|os\\.)");
 
-    private static final Pattern LENIENT_DATE = Pattern.compile("T\\d:\\d\\d ?pm|\"format\": \"%Y %[^mbB] %d\"");
+    private static final Pattern LENIENT_DATE =
+            Pattern.compile("T\\d:\\d\\d ?pm|\\d \\d+\", \"format\": \"[^\"]*%Z|\"format\": \"%Y %[^mbB] %d\"");
     private static final Pattern WRAPPED_KEY = Pattern.compile("\\{\"\": \\{\"\\$m(in|ax)Key");
     private static final Pattern LENIENT_MESSAGE =
             Pattern.compile("used to partition cannot evaluate|Unrecognized window function, \\$mergeObjects");
+    private static final Pattern LONG_MONTH_NAME = Pattern.compile("\"\\d{4}-[A-Za-z]{5,}-\\d");
     private static final Pattern STATISTICS = operators("stdDev(Pop|Samp)|covariance(Pop|Samp)");
 
     /** Errors of MongoDB for input to which Ostraka gives a meaning. */
@@ -74,6 +76,19 @@ final class AggregationDifferences {
         }
         if (command.contains("\"defaults\"") && differsOnlyBy(difference, AggregationDifferences::droppedNull)) {
             return Optional.of("Missing defaults of $zip");
+        }
+        if (command.contains("\"startOfWeek\": null") && differsOnlyBy(difference, (theirs, _) -> theirs.isNull())) {
+            return Optional.of("startOfWeek: null");
+        }
+        if (LONG_MONTH_NAME.matcher(command).find()) {
+            return Optional.of("Lenient date strings");
+        }
+        if (command.contains("$replaceAll")
+                && differsOnlyBy(
+                        difference,
+                        (theirs, _) -> theirs.isString()
+                                && theirs.asString().getValue().contains("\uFFFD"))) {
+            return Optional.of("$replaceAll of the empty string");
         }
         if (CHOOSING.matcher(command).find() && differsOnlyBy(difference, ValueOrder::equal)) {
             return Optional.of("Choice among equal values");

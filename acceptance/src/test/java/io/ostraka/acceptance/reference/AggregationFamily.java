@@ -7,6 +7,8 @@ import java.util.Set;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonSerializationException;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /** The common parts of the families that generate expressions and pipelines. */
@@ -24,6 +26,16 @@ abstract class AggregationFamily implements Family {
     @Override
     public Optional<String> intentional(Difference difference) {
         return AggregationDifferences.subject(difference);
+    }
+
+    /** An undecodable reply is a difference like any other. MongoDB sends one for {@code $convert} to binary subtype 2. */
+    @Override
+    public BsonDocument observe(Server server, BsonDocument command) {
+        try {
+            return server.drain(command);
+        } catch (BsonSerializationException e) {
+            return new BsonDocument("invalidBson", new BsonString(e.getMessage()));
+        }
     }
 
     @Override

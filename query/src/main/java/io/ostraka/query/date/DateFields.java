@@ -42,8 +42,8 @@ public final class DateFields {
     }
 
     /** Converts the digits after the decimal point of a second. */
-    static int fractionMillis(String digits) {
-        return Integer.parseInt(digits + "00", 0, 3, 10);
+    static int fractionMicros(String digits) {
+        return Integer.parseInt(digits + "00000", 0, 6, 10);
     }
 
     static DateZone zone(String text) {

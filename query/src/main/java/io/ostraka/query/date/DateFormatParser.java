@@ -107,7 +107,7 @@ public final class DateFormatParser {
             case 'H' -> hour = digits(2);
             case 'M' -> minute = digits(2);
             case 'S' -> second = digits(2);
-            case 'L' -> millis = DateFields.fractionMillis(token(FRACTION));
+            case 'L' -> millis = DateFields.fractionMicros(token(FRACTION)) / 1000;
             case 'j' -> dayOfYear = digits(3);
             case 'U' -> week = digits(2);
             case 'w' -> weekday = digits(1);

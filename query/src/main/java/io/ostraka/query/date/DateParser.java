@@ -5,6 +5,7 @@ import java.time.DateTimeException;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.temporal.TemporalAdjusters;
 import java.util.List;
@@ -112,8 +113,11 @@ public final class DateParser {
             date = date.with(TemporalAdjusters.nextOrSame(weekday));
         }
         date = date.withDayOfMonth(1).plusMonths(extraMonths).plusDays(date.getDayOfMonth() - 1L);
-        return (zone == null ? given : zone)
-                .toMillis(date.atTime(time == null ? LocalTime.MIDNIGHT : time).plus(extraTime));
+        LocalDateTime local =
+                date.atTime(time == null ? LocalTime.MIDNIGHT : time).plus(extraTime);
+        long millis = (zone == null ? given : zone).toMillis(local);
+        // Microseconds are truncated towards the epoch.
+        return millis < 0 && local.getNano() % 1_000_000 != 0 ? millis + 1 : millis;
     }
 
     private boolean apply(List<Rule> rules) {
@@ -177,7 +181,7 @@ public final class DateParser {
                 hour,
                 Integer.parseInt(group(match, "m", "0")),
                 Integer.parseInt(group(match, "s", "0")),
-                DateFields.fractionMillis(group(match, "f", "0")) * 1_000_000));
+                DateFields.fractionMicros(group(match, "f", "0")) * 1000));
     }
 
     private void setTime(LocalTime value) {

@@ -30,6 +30,7 @@ public enum DateUnit {
 
     private static final Map<String, DateUnit> BY_NAME = Arrays.stream(values())
             .collect(Collectors.toUnmodifiableMap(unit -> unit.name().toLowerCase(Locale.ROOT), unit -> unit));
+    private static final long MAX_CALENDAR_BIN = 100_000_000_000L;
     private static final LocalDate BIN_ORIGIN = LocalDate.of(2000, 1, 1);
 
     private final ChronoUnit base;
@@ -89,6 +90,9 @@ public enum DateUnit {
             if (base.isTimeBased()) {
                 long distance = Math.subtractExact(date, zone.toMillis(BIN_ORIGIN.atStartOfDay()));
                 return Math.subtractExact(date, Math.floorMod(distance, Math.multiplyExact(binSize, millis())));
+            }
+            if (binSize > MAX_CALENDAR_BIN) {
+                throw location(5439006, "dateTrunc unsupported binSize value: %d", binSize);
             }
             LocalDate origin = this == WEEK ? BIN_ORIGIN.with(TemporalAdjusters.nextOrSame(weekStart)) : BIN_ORIGIN;
             LocalDate day = firstDay(date, zone, weekStart);

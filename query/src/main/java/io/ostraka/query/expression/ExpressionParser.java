@@ -89,7 +89,7 @@ public final class ExpressionParser {
         if (text.equals("$")) {
             throw location(16872, "'$' by itself is not a valid FieldPath");
         }
-        return text.startsWith("$") ? current(path(text.substring(1))) : new Expression.Literal(value);
+        return text.startsWith("$") ? current(path(text.substring(1), false)) : new Expression.Literal(value);
     }
 
     /** A path below {@code $$CURRENT}, which is the document unless an enclosing operator binds it. */
@@ -138,6 +138,9 @@ public final class ExpressionParser {
 
     /** A field path as expressions allow it: no empty part, none that begins with a dollar but those of a DBRef further in. */
     public static FieldPath path(String text) {
+        if (text.indexOf('\0') >= 0) {
+            throw location(16411, "FieldPath field names may not contain a null byte.");
+        }
         return path(text, false);
     }
 

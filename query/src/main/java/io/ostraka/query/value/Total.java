@@ -58,8 +58,8 @@ public final class Total {
     /** The sum so far; int32 zero of nothing. */
     public BsonValue value() {
         if (anyDecimal) {
-            BsonValue binary = Double.isFinite(real) ? Arithmetic.toDecimal(binarySum()) : Arithmetic.toDecimal(real);
-            BsonValue sum = Decimals.add(Arithmetic.toDecimal(decimal), binary);
+            BsonValue sum =
+                    Double.isFinite(real) ? Arithmetic.toDecimal(decimal.add(binarySum())) : Arithmetic.toDecimal(real);
             return special == null ? sum : Decimals.add(sum, special);
         }
         if (anyDouble) {
