@@ -137,15 +137,16 @@ fails Location16755
 when { insert: "places", documents: [{ _id: 20, a: { loc: [181, 0] } }] }
 fails Location13027
 when { insert: "places", documents: [{ _id: 20, a: { loc: ["x", 0] } }] }
-fails Location13654
+fails Location16804
 when { update: "places", updates: [{ q: { _id: 1 }, u: { $set: { loc: [0, 100] } } }] }
 fails Location16755
 when { createIndexes: "places", indexes: [{ key: { b: 1, loc: "2d" }, name: "x" }] }
-fails CannotCreateIndex
+fails Location16801
 when { createIndexes: "places", indexes: [{ key: { loc: "2d" }, name: "x", bits: 33 }] }
 fails InvalidOptions
 when { createIndexes: "places", indexes: [{ key: { loc: "2d" }, name: "x", min: 5, max: 5 }] }
 fails InvalidOptions
+differs Unique geospatial indexes
 when { createIndexes: "places", indexes: [{ key: { loc: "2dsphere" }, name: "x", unique: true }] }
 fails CannotCreateIndex
 when { createIndexes: "places", indexes: [{ key: { loc: "2dsphere" }, name: "x", "2dsphereIndexVersion": 9 }] }

@@ -99,4 +99,12 @@ fails CannotCreateIndex
 when { createIndexes: "all", indexes: [{ key: { a: "text" }, name: "w", collation: { locale: "de" } }] }
 fails CannotCreateIndex
 when { createIndexes: "all", indexes: [{ key: { a: 1 }, name: "w", weights: { a: 1 } }] }
-fails InvalidIndexSpecificationOption
+fails CannotCreateIndex
+# An apostrophe between letters belongs to the word in every language.
+given french
+  { _id: 1, t: "l'école" }
+when { createIndexes: "french", indexes: [{ key: { t: "text" }, name: "t", default_language: "none" }] }
+then { ok: 1 }
+differs Apostrophes in text search
+when { count: "french", query: { $text: { $search: "école" } } }
+then { n: 0 }

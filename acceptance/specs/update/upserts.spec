@@ -1,6 +1,7 @@
 # The document an upsert makes, wherever its key says that it belongs.
 covers update findAndModify
 given things
+differs Field order of upserts
 when { update: "things", updates: [{ q: { "_id.a": 1, "_id.b": 2 }, u: { $set: { x: 1 } }, upsert: true }] }
 then { n: 1, upserted: [{ index: 0, _id: { a: 1, b: 2 } }] }
 when { update: "things", updates: [{ q: { a: 5 }, u: { $setOnInsert: { _id: 2 }, $inc: { n: 1 } }, upsert: true }] }
@@ -11,6 +12,7 @@ when { update: "things", updates: [{ q: { a: 7 }, u: { _id: 4, z: 1 }, upsert: t
 then { n: 1 }
 when { findAndModify: "things", query: { a: 8 }, update: { $setOnInsert: { _id: 5 }, $push: { l: 1 } }, upsert: true, new: true }
 then { value: { _id: 5, a: 8, l: [1] }, lastErrorObject: { n: 1, updatedExisting: false, upserted: 5 } }
+differs Field order of upserts
 when { find: "things", sort: { _id: 1 } }
 docs
   { _id: 2, a: 5, n: 1 }

@@ -14,9 +14,13 @@ import org.bson.BsonValue;
 
 /** Runs cases on one server, reusing collections and their contents where possible. */
 final class CaseRunner implements AutoCloseable {
+    /** Deleted documents slow down scans, so a collection is replaced after this many writing cases. */
+    private static final int WRITES_PER_COLLECTION = 250;
+
     private final Server server;
     private final Map<String, Prepared> collections = new HashMap<>();
     private final Map<String, Loaded> contents = new HashMap<>();
+    private final Map<String, Integer> writes = new HashMap<>();
     private int created;
 
     private record Prepared(String name, List<BsonDocument> failures) {}
@@ -44,6 +48,11 @@ final class CaseRunner implements AutoCloseable {
             }
         });
         input.commands().forEach(command -> replies.add(family.observe(server, command.clone())));
+        boolean retired = input.has(Case.Trait.WRITES)
+                && writes.merge(collection.name(), 1, Integer::sum) == WRITES_PER_COLLECTION;
+        if (retired) {
+            collections.values().remove(collection);
+        }
         BsonDocument stored = new BsonDocument();
         for (String name : input.data().keySet()) {
             if (input.has(Case.Trait.WRITES)) {
@@ -51,7 +60,7 @@ final class CaseRunner implements AutoCloseable {
                         name, server.drain(Draw.document("{find: '%s'}", name)).get("documents", BsonNull.VALUE));
                 contents.remove(server.expand(name));
             }
-            if (input.has(Case.Trait.FRESH)) {
+            if (retired || input.has(Case.Trait.FRESH)) {
                 server.run(Draw.document("{drop: '%s'}", name));
                 contents.remove(server.expand(name));
             }

@@ -240,7 +240,7 @@ public enum ErrorCode {
     STALE_CONFIG(13388, "StaleConfig", Kind.ROUTING),
     NOT_PRIMARY_NO_SECONDARY_OK(13435, "NotPrimaryNoSecondaryOk", Kind.FAILOVER),
     NOT_PRIMARY_OR_SECONDARY(13436, "NotPrimaryOrSecondary", Kind.FAILOVER),
-    GEO_NOT_PAIR(13654, "Location13654", Kind.USER),
+    GEO_NOT_PAIR(16804, "Location16804", Kind.USER),
     OUT_OF_DISK_SPACE(14031, "OutOfDiskSpace", Kind.USER),
     GEO_NEAR_NEEDS_DISTANCE_FIELD(16605, "Location16605", Kind.USER),
     GEO_KEYS(16755, "Location16755", Kind.USER),

@@ -291,7 +291,11 @@ public final class FilterBounds {
     public static void demanded(Filter filter, BiConsumer<FieldPath, BsonValue> found) {
         switch (filter) {
             case Filter.And(var all) -> all.forEach(part -> demanded(part, found));
-            case Filter.Or(var any) when any.size() == 1 -> demanded(any.getFirst(), found);
+            case Filter.Or(var any)
+            when any.size() == 1
+                    || (!any.isEmpty()
+                            && any.getFirst() instanceof Filter.Field
+                            && any.stream().allMatch(any.getFirst()::equals)) -> demanded(any.getFirst(), found);
             case Filter.Field(var path, ValueTest.Compare(var comparison, var operand))
             when comparison == Comparison.EQUAL -> found.accept(path, operand);
             case Filter.Field(var path, ValueTest.In(var values, var patterns))

@@ -47,7 +47,7 @@ public final class FilterCompiler {
         return filters.stream().map(filter -> compile(filter, context)).toArray(DocumentTest[]::new);
     }
 
-    private static DocumentTest and(DocumentTest[] all) {
+    static DocumentTest and(DocumentTest[] all) {
         if (all.length == 1) {
             return all[0];
         }
@@ -61,7 +61,7 @@ public final class FilterCompiler {
         };
     }
 
-    private static DocumentTest or(DocumentTest[] any) {
+    static DocumentTest or(DocumentTest[] any) {
         return document -> {
             for (DocumentTest test : any) {
                 if (test.test(document)) {

@@ -19,6 +19,11 @@ final class PathWalk {
         default boolean looksIntoArrays() {
             return true;
         }
+
+        /** Whether an element selected by its position is searched like the value of a field. */
+        default boolean looksIntoPositions() {
+            return false;
+        }
     }
 
     /** Whether any value at a path passes. */
@@ -68,6 +73,9 @@ final class PathWalk {
 
     /** An element selected by its position is tested whole, and a scalar has nothing below it, not even a missing value. */
     private static boolean atPosition(RawCursor element, FieldPath path, int part, CursorTest test) {
+        if (test.looksIntoPositions()) {
+            return at(element, path, part, test);
+        }
         if (part == path.length() - 1) {
             return test.test(element);
         }

@@ -82,7 +82,7 @@ final class AccessMethodParser {
         }
         boolean planar = fields.stream().skip(1).anyMatch(field -> field.kind() == IndexField.Kind.PLANAR);
         if (planar) {
-            throw CANNOT_CREATE_INDEX.because("a 2d field must be the first and the only one of its kind");
+            throw ErrorCode.location(16801, "a 2d field must be the first and the only one of its kind");
         }
     }
 

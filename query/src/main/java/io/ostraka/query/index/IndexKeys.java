@@ -14,7 +14,7 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.Filter;
-import io.ostraka.query.filter.FilterCompiler;
+import io.ostraka.query.filter.PartialIndexMatcher;
 import io.ostraka.query.run.RunContext;
 import java.util.Collection;
 import java.util.List;
@@ -71,7 +71,7 @@ public final class IndexKeys {
                 DerivedKeys.of(index),
                 absent(index),
                 index.sparse(),
-                filter.map(each -> FilterCompiler.compile(each, context.with(index.collation()))),
+                filter.map(each -> PartialIndexMatcher.compile(each, context.with(index.collation()))),
                 index.collation());
     }
 

@@ -12,6 +12,7 @@ import static io.ostraka.core.error.ErrorCode.UNRECOGNIZED_STAGE;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
@@ -86,7 +87,8 @@ public record Pipeline(List<Stage> stages) {
                 throw TEXT_NOT_FIRST.because("$match with $text is only allowed as the first pipeline stage");
             }
             if (stages.get(i).comesFirst()) {
-                throw STAGE_MUST_BE_FIRST.because(
+                throw ErrorCode.location(
+                        stages.get(i) instanceof Stage.GeoNear ? 40603 : STAGE_MUST_BE_FIRST.number(),
                         "%s is only valid as the first stage in a pipeline.",
                         stages.get(i).toBson().getFirstKey());
             }

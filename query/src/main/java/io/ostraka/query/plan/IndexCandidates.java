@@ -9,6 +9,7 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterBounds;
 import io.ostraka.query.filter.FilterFolding;
 import io.ostraka.query.filter.Intervals;
+import io.ostraka.query.filter.PartialIndexMatcher;
 import io.ostraka.query.filter.TextFilters;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexBounds;
@@ -147,6 +148,9 @@ final class IndexCandidates {
 
     /** Whether a filter says, word for word, all that another one says. */
     static boolean implies(Filter filter, Filter asked) {
+        if (!PartialIndexMatcher.holdsAllMatches(asked)) {
+            return false;
+        }
         if (asked instanceof Filter.And(var all)) {
             return all.stream().allMatch(part -> implies(filter, part));
         }

@@ -1,7 +1,6 @@
 package io.ostraka.query.update;
 
 import io.ostraka.query.filter.Filter;
-import io.ostraka.query.sort.SortPattern;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -22,10 +21,7 @@ sealed interface Modifier {
 
     record Rename(String to) implements Modifier {}
 
-    /** How pushed arrays are sorted: by these fields of their elements, or by whole elements if there are none. */
-    record Ordering(boolean descending, List<SortPattern.Part> fields) {}
-
-    record Push(List<BsonValue> values, OptionalLong position, OptionalLong slice, Optional<Ordering> sort)
+    record Push(List<BsonValue> values, OptionalLong position, OptionalLong slice, Optional<BsonValue> sort)
             implements Modifier {
         public Push {
             values = List.copyOf(values);

@@ -8,7 +8,6 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.filter.ValueTestParser;
-import io.ostraka.query.sort.SortPattern;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -181,20 +180,19 @@ final class ModifierParser {
         return OptionalLong.of(Values.toLong(value));
     }
 
-    private static Modifier.Ordering ordering(BsonValue sort) {
+    private static BsonValue ordering(BsonValue sort) {
         if (Values.isNumber(sort) && Math.abs(Values.toDouble(sort)) == 1) {
-            return new Modifier.Ordering(Values.toDouble(sort) < 0, List.of());
+            return sort;
         }
         if (sort.isDocument() && !sort.asDocument().isEmpty()) {
-            List<SortPattern.Part> fields = new ArrayList<>();
+
             sort.asDocument().forEach((name, direction) -> {
                 FieldPath path = FieldPath.of(name);
                 if (path.hasEmptyPart() || !Values.isNumber(direction) || Math.abs(Values.toDouble(direction)) != 1) {
                     throw BAD_VALUE.because("The $sort field '%s' must be a path with a value of either 1 or -1", name);
                 }
-                fields.add(new SortPattern.Part(path, Values.toDouble(direction) < 0));
             });
-            return new Modifier.Ordering(false, fields);
+            return sort;
         }
         throw BAD_VALUE.because(
                 "The $sort is invalid: use 1/-1 to sort the whole element, or {field:1/-1} to sort embedded fields");

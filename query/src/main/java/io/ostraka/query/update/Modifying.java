@@ -10,9 +10,9 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.sort.ElementOrder;
 import io.ostraka.query.value.Arithmetic;
 import io.ostraka.query.value.Values;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.bson.BsonArray;
@@ -20,7 +20,6 @@ import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
-import org.bson.BsonNull;
 import org.bson.BsonValue;
 
 /** Carries out modifiers at places of one document. */
@@ -180,29 +179,13 @@ final class Modifying {
         for (BsonValue value : push.values()) {
             array.add(index++, own(value));
         }
-        push.sort().ifPresent(ordering -> sort(array, ordering));
+        push.sort().ifPresent(ordering -> array.sort(ElementOrder.of(ordering, context.collation())));
         if (push.slice().isPresent()) {
             long slice = push.slice().getAsLong();
             int size = array.size();
             int kept = Math.abs(Math.clamp(slice, -size, size));
             (slice < 0 ? array.subList(0, size - kept) : array.subList(kept, size)).clear();
         }
-    }
-
-    private void sort(BsonArray array, Modifier.Ordering ordering) {
-        Comparator<BsonValue> values = context.collation().order();
-        array.sort(ordering.fields().stream()
-                .map(field -> Comparator.comparing(
-                        (BsonValue element) -> sortValue(element, field.path()),
-                        field.descending() ? values.reversed() : values))
-                .reduce(Comparator::thenComparing)
-                .orElse(ordering.descending() ? values.reversed() : values));
-    }
-
-    /** Unlike the sort of a query, this compares an array as a whole. */
-    private static BsonValue sortValue(BsonValue element, FieldPath path) {
-        BsonValue value = element.isDocument() ? new Place(element.asDocument(), path).get() : Values.MISSING;
-        return Values.isMissing(value) ? BsonNull.VALUE : value;
     }
 
     private void addToSet(Place place, List<BsonValue> values, BsonDocument root) {

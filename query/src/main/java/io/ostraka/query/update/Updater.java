@@ -92,8 +92,7 @@ public final class Updater {
                 throw ErrorCode.NOT_EXACT_VALUE_FIELD.because(
                         "field at '_id' must be exactly specified, field at sub-path '%s' found", path);
             }
-            BsonValue earlier = demanded.put(path, value);
-            if (earlier != null && !ValueOrder.equal(earlier, value)) {
+            if (demanded.put(path, value) != null) {
                 throw NOT_SINGLE_VALUE_FIELD.because(
                         "cannot infer query fields to set, path '%s' is matched twice", path);
             }
@@ -116,7 +115,7 @@ public final class Updater {
         if (after.find("_id") == null) {
             after = withId(after, new BsonObjectId(context.ids().get()));
         }
-        if (after.find("_id").isArray()) {
+        if (update.isReplacement() && after.find("_id").isArray()) {
             throw NOT_SINGLE_VALUE_FIELD.because(
                     "After applying the update to the document, the (immutable) field '_id' was found to be an array");
         }

@@ -1,0 +1,90 @@
+package io.ostraka.query.filter;
+
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.query.run.RunContext;
+import java.util.ArrayList;
+import java.util.List;
+import org.bson.BsonMaxKey;
+import org.bson.BsonMinKey;
+import org.bson.BsonRegularExpression;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which documents a partial index holds. Stored entries depend on it, so it keeps three rules that queries no
+ * longer follow: an element selected by position is searched like a field, a missing value is outside MinKey and MaxKey
+ * bounds, and character classes in patterns cover Unicode.
+ */
+@NullMarked
+public final class PartialIndexMatcher {
+    private PartialIndexMatcher() {}
+
+    public static DocumentTest compile(Filter filter, RunContext context) {
+        return switch (filter) {
+            case Filter.And(var all) -> FilterCompiler.and(compileAll(all, context));
+            case Filter.Or(var any) -> FilterCompiler.or(compileAll(any, context));
+            case Filter.Field(var path, var test) -> {
+                PathWalk.CursorTest compiled = value(test, context);
+                yield document -> PathWalk.any(document, path, compiled);
+            }
+            default -> FilterCompiler.compile(filter, context);
+        };
+    }
+
+    /** Whether the index holds every document that matches its filter as a query. */
+    public static boolean holdsAllMatches(Filter filter) {
+        return switch (filter) {
+            case Filter.And(var all) -> all.stream().allMatch(PartialIndexMatcher::holdsAllMatches);
+            case Filter.Or(var any) -> any.stream().allMatch(PartialIndexMatcher::holdsAllMatches);
+            case Filter.Field(var unused, ValueTest.In in) ->
+                in.patterns().stream()
+                        .map(ValueTest.Matches::pattern)
+                        .noneMatch(pattern -> pattern.contains("\\") || pattern.contains("[:"));
+            case Filter.Field field -> !comparesWithExtreme(field.test());
+            default -> true;
+        };
+    }
+
+    private static DocumentTest[] compileAll(List<Filter> filters, RunContext context) {
+        return filters.stream().map(filter -> compile(filter, context)).toArray(DocumentTest[]::new);
+    }
+
+    private static boolean comparesWithExtreme(ValueTest test) {
+        return test instanceof ValueTest.Compare compare
+                && (compare.operand() instanceof BsonMinKey || compare.operand() instanceof BsonMaxKey);
+    }
+
+    private static PathWalk.CursorTest value(ValueTest test, RunContext context) {
+        PathWalk.CursorTest compiled =
+                FilterCompiler.value(test instanceof ValueTest.In in ? withUnicodeClasses(in) : test, context);
+        boolean needsValue = comparesWithExtreme(test);
+        return new PathWalk.CursorTest() {
+            @Override
+            public boolean test(@Nullable RawCursor value) {
+                return (value != null || !needsValue) && compiled.test(value);
+            }
+
+            @Override
+            public boolean looksIntoArrays() {
+                return compiled.looksIntoArrays();
+            }
+
+            @Override
+            public boolean looksIntoPositions() {
+                return true;
+            }
+        };
+    }
+
+    private static ValueTest withUnicodeClasses(ValueTest.In in) {
+        // A pattern also matches a stored regular expression that is equal to it.
+        List<BsonValue> values = new ArrayList<>(in.values());
+        in.patterns().forEach(each -> values.add(new BsonRegularExpression(each.pattern(), each.options())));
+        return new ValueTest.In(
+                values,
+                in.patterns().stream()
+                        .map(each -> new ValueTest.Matches("(*UCP)" + each.pattern(), each.options()))
+                        .toList());
+    }
+}
