@@ -8,7 +8,7 @@
   <description>Tests that run third-party frameworks against a router</description>
 
   <properties>
-    <debezium.version>3.7.1.Final</debezium.version>
+    <debezium.version>3.6.1.Final</debezium.version>
     <spring-data.version>5.2.0</spring-data.version>
     <!-- Never shipped. The frameworks' transitive dependencies do not converge. -->
     <enforcer.skip>true</enforcer.skip>

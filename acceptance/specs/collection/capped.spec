@@ -62,6 +62,7 @@ then { n: 1 }
 differs Size of capped collections
 when { collStats: "log" }
 then { capped: true, count: 2, max: 3, maxSize: 5120 }
+differs Size of capped collections
 when { aggregate: "log", pipeline: [{ $collStats: { storageStats: {} } }, { $project: { c: "$storageStats.capped", m: "$storageStats.maxSize" } }], cursor: {} }
 docs
   { c: true, m: 5120 }
@@ -73,6 +74,7 @@ given numbers
   { _id: 1 }
 when { aggregate: "numbers", pipeline: [{ $set: { _id: 20, a: { $range: [0, 220] } } }, { $merge: "log" }], cursor: {} }
 then { ok: 1 }
+differs Size of capped collections
 when { aggregate: "numbers", pipeline: [{ $set: { _id: 21, a: { $range: [0, 1000] } } }, { $merge: "log" }], cursor: {} }
 fails BadValue
 when { insert: "log", documents: [{ _id: 8 }] }
@@ -81,6 +83,7 @@ then { n: 1 }
 # Bounds changed: the next insert takes away what is too much.
 when { collMod: "log", cappedMax: 1 }
 then { ok: 1 }
+differs Size of capped collections
 when { count: "log" }
 then { n: 3 }
 when { insert: "log", documents: [{ _id: 9 }] }
@@ -92,6 +95,7 @@ when { collMod: "log", cappedMax: -1, cappedSize: 8192 }
 then { ok: 1 }
 when { insert: "log", documents: [{ _id: 10 }, { _id: 11 }, { _id: 12 }, { _id: 13 }] }
 then { n: 4 }
+differs Size of capped collections
 when { collStats: "log" }
 then { count: 5, max: 0, maxSize: 8192 }
 when { collMod: "log", cappedSize: 0 }
@@ -106,8 +110,10 @@ when { create: "bytes", capped: true, size: 1 }
 then { ok: 1 }
 when { aggregate: 1, pipeline: [{ $documents: { $map: { input: { $range: [0, 100] }, in: { _id: "$$this", a: { $concat: ["0123456789012345678901234567890123456789", "0123456789012345678901234567890123456789"] } } } } }, { $merge: "bytes" }], cursor: {} }
 then { ok: 1 }
+differs Size of capped collections
 when { collStats: "bytes" }
 then { count: 40, maxSize: 4096 }
+differs Size of capped collections
 when { find: "bytes", limit: 1, projection: { _id: 1 } }
 docs
   { _id: 60 }
@@ -147,6 +153,7 @@ docs
   { _id: 1 }
   { _id: 2 }
   { _id: 3 }
+differs Size of capped collections
 when { collStats: "copy" }
 then { capped: true, nindexes: 1, maxSize: 8192 }
 when { cloneCollectionAsCapped: "plain", toCollection: "log", size: 8000 }
@@ -157,6 +164,7 @@ when { cloneCollectionAsCapped: "missing", toCollection: "copy2", size: 8000 }
 fails NamespaceNotFound
 when { convertToCapped: "plain", size: 100000 }
 then { ok: 1 }
+differs convertToCapped
 when { collStats: "plain" }
 then { capped: true, count: 3, nindexes: 2, maxSize: 100096 }
 when { convertToCapped: "missing", size: 100000 }

@@ -32,7 +32,7 @@ fails APIStrictError
 when { create: "bounded", capped: true, size: 4096, apiVersion: "1", apiStrict: true }
 fails APIStrictError
 when { createIndexes: "things", indexes: [{ key: { b: 1 }, name: "b_1", background: true }], apiVersion: "1", apiStrict: true }
-fails APIStrictError
+then { ok: 1 }
 when { createIndexes: "things", indexes: [{ key: { b: "text" }, name: "b_text" }], apiVersion: "1", apiStrict: true }
 fails APIStrictError
 

@@ -13,6 +13,7 @@ when { find: "things", filter: { "a.0": 5 }, hint: "first", sort: { _id: 1 }, pr
 docs
   { _id: 1 }
   { _id: 3 }
+differs Choice of a plan
 when { find: "things", filter: { "a.0": null }, hint: "first", sort: { _id: 1 }, projection: { _id: 1 } }
 docs
   { _id: 2 }

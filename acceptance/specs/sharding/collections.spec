@@ -18,6 +18,7 @@ admin
   { enableSharding: "" } -> fails InvalidNamespace
   { enableSharding: 1 } -> fails TypeMismatch
   { enableSharding: "other_DB", primaryShard: "none" } -> fails ShardNotFound
+differs Options that cannot take effect
   { enableSharding: "DB", surprise: 1 } -> fails IDLUnknownField
 
   { shardCollection: "DB.a", key: { k: 1 } } -> { collectionsharded: "DB.a", ok: 1 }
@@ -29,10 +30,12 @@ admin
   { shardCollection: "nodot", key: { k: 1 } } -> fails InvalidNamespace
   { shardCollection: "DB.", key: { k: 1 } } -> fails InvalidNamespace
   { shardCollection: "DB.nnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnnn", key: { k: 1 } } -> fails InvalidNamespace
+differs Errors of sharding commands
   { shardCollection: 5, key: { k: 1 } } -> fails TypeMismatch
   { shardCollection: "DB.b" } -> fails IDLFailedToParse
   { shardCollection: "DB.b", key: 1 } -> fails TypeMismatch
-  { shardCollection: "DB.b", key: { k: 1 }, surprise: 1 } -> fails IDLUnknownField
+differs Options that cannot take effect
+  { shardCollection: "DB.unknownOption", key: { k: 1 }, surprise: 1 } -> fails IDLUnknownField
   { shardCollection: "DB.b", key: { k: 1 }, unique: "yes" } -> fails TypeMismatch
   { shardCollection: "admin.b", key: { k: 1 } } -> fails IllegalOperation
   { shardCollection: "config.b", key: { k: 1 } } -> fails IllegalOperation
@@ -43,10 +46,13 @@ admin
   { shardCollection: "DB.b", key: { k: 1 }, collation: { locale: "en" } } -> fails BadValue
   { shardCollection: "DB.b", key: { k: 1 }, collation: { locale: "simple" } } -> { collectionsharded: "DB.b" }
   { shardCollection: "DB.c", key: { k: "hashed" }, numInitialChunks: 4 } -> { collectionsharded: "DB.c" }
+differs numInitialChunks
   { shardCollection: "DB.c2", key: { k: "hashed" }, numInitialChunks: -1 } -> fails InvalidOptions
   { shardCollection: "DB.u", key: { k: 1, l: 1 }, unique: true } -> { collectionsharded: "DB.u" }
   { shardCollection: "DB.v", key: { k: 1 }, unique: true, enforceUniquenessCheck: false } -> { collectionsharded: "DB.v" }
+differs Errors of sharding commands
   { shardCollection: "DB.p", key: { k: 1 }, presplitHashedZones: true } -> fails InvalidOptions
+differs Errors of sharding commands
   { shardCollection: "DB.p", key: { k: "hashed" }, presplitHashedZones: true } -> fails InvalidOptions
 
   { refineCollectionShardKey: "DB.a", key: { k: 1 } } -> { ok: 1 }
@@ -57,6 +63,7 @@ admin
   { refineCollectionShardKey: "DB.a", key: { x: 1, k: 1 } } -> fails InvalidOptions
   { refineCollectionShardKey: "DB.a", key: { k: 1, x: 1 } } -> fails InvalidOptions
   { refineCollectionShardKey: "DB.none", key: { k: 1 } } -> fails NamespaceNotFound
+differs Errors of sharding commands
   { refineCollectionShardKey: "nodot", key: { k: 1 } } -> fails InvalidNamespace
 
 when { createIndexes: "a", indexes: [{ key: { k: 1, x: 1 }, name: "sparse", sparse: true }] }
@@ -84,9 +91,11 @@ admin
 
   { reshardCollection: "DB.a" } -> fails IDLFailedToParse
   { reshardCollection: "DB.none", key: { x: 1 } } -> fails NamespaceNotFound
+differs Errors of sharding commands
   { reshardCollection: "DB.plain", key: { x: 1 } } -> fails NamespaceNotSharded
   { reshardCollection: "DB.a", key: { x: 1 }, unique: true } -> fails BadValue
   { reshardCollection: "DB.a", key: { x: 1 }, collation: { locale: "en" } } -> fails BadValue
+differs Errors of sharding commands
   { reshardCollection: "DB.a", key: { x: 1 }, zones: [{ min: { x: 1 }, max: { x: 2 }, zone: "nobody" }] } -> fails CannotCreateChunkDistribution
   { reshardCollection: "DB.a", key: { k: 1, x: 1 } } -> { ok: 1 }
   { commitReshardCollection: "DB.a" } -> fails NoSuchReshardCollection
@@ -99,11 +108,12 @@ admin
   { moveCollection: "DB.none", toShard: "shard0" } -> fails NamespaceNotFound
   { moveCollection: "config.settings", toShard: "shard0" } -> fails IllegalOperation
   { abortMoveCollection: "DB.plain" } -> fails NoSuchReshardCollection
-  { unshardCollection: "DB.plain" } -> fails NamespaceNotSharded
+  { unshardCollection: "DB.plain" } -> { ok: 1 }
   { unshardCollection: "DB.none" } -> fails NamespaceNotFound
   { unshardCollection: "DB.a", toShard: "none" } -> fails ShardNotFound
   { abortUnshardCollection: "DB.a" } -> fails NoSuchReshardCollection
   { untrackUnshardedCollection: "DB.none" } -> { ok: 1 }
+differs Errors of sharding commands
   { untrackUnshardedCollection: "DB.a" } -> fails IllegalOperation
   { noSuchCommand: 1 } -> fails CommandNotFound
 
@@ -136,6 +146,7 @@ then { collectionsharded: "spec_sharding_collections.filled" }
 # The last index for the key stays and is seen; a unique one must begin with the key.
 when { dropIndexes: "filled", index: "good" }
 fails CannotDropShardKeyIndex
+differs Errors of sharding commands
 when { collMod: "filled", index: { name: "good", hidden: true } }
 fails CannotDropShardKeyIndex
 when { createIndexes: "filled", indexes: [{ key: { u: 1 }, name: "unique", unique: true }] }
@@ -144,6 +155,7 @@ when { createIndexes: "filled", indexes: [{ key: { k: 1, u: 1 }, name: "unique",
 then { ok: 1 }
 when { dropIndexes: "filled", index: "*" }
 then { ok: 1 }
+differs dropIndexes of all indexes
 when { listIndexes: "filled" }
 docs any order
   { v: 2, key: { _id: 1 }, name: "_id_" }

@@ -24,6 +24,7 @@ admin
   { shardCollection: "DB.ranged", key: { k: 1 } } -> { ok: 1 }
   { shardCollection: "DB.many", key: { k: "hashed" }, numInitialChunks: 7 } -> { ok: 1 }
 
+differs numInitialChunks
 when config { aggregate: "collections", cursor: {}, pipeline: [{ $match: { _id: /^spec_sharding_distribution/ } }, { $lookup: { from: "chunks", localField: "uuid", foreignField: "uuid", as: "c" } }, { $project: { chunks: { $size: "$c" }, shards: { $size: { $setUnion: "$c.shard" } } } }, { $sort: { _id: 1 } }] }
 docs
   { _id: "spec_sharding_distribution.first", chunks: 3, shards: 3 }

@@ -26,6 +26,7 @@ admin
 # An array is no key, nor does one hold it; a regular expression neither.
 when { insert: "a", documents: [{ _id: 1, k: [1] }] }
 fails ShardKeyNotFound
+differs Shard key values
 when { insert: "a", documents: [{ _id: 1, k: { $regularExpression: { pattern: "x", options: "" } } }] }
 fails ShardKeyNotFound
 when { insert: "deep", documents: [{ _id: 1, a: [{ b: 1 }], c: 1 }] }
@@ -68,23 +69,29 @@ docs
   { _id: 5 }
 
 # Values of the key change one at a time; that of _id never does.
+differs Shard key values
 when { update: "a", updates: [{ q: {}, u: { $set: { k: 5 } }, multi: true }] }
 fails InvalidOptions
+differs Shard key values
 when { update: "a", updates: [{ q: { k: 3 }, u: { $set: { k: [5] } } }] }
 fails ShardKeyNotFound
 when { update: "id", updates: [{ q: { _id: 1 }, u: { $set: { k: 5 } }, upsert: true }] }
 then { n: 1 }
 when { update: "id", updates: [{ q: { _id: 1 }, u: { $set: { _id: 2 } } }] }
 fails ImmutableField
+differs Shard key values
 when { update: "a", updates: [{ q: { _id: 3 }, u: { y: 1 } }] }
 then { n: 1, nModified: 1 }
+differs Shard key values
 when { find: "a", filter: { k: null, y: 1 } }
 docs
   { _id: 3, y: 1 }
+differs Shard key values
 when { update: "a", updates: [{ q: { k: null }, u: { $set: { k: null } }, multi: true }] }
 then { n: 3, nModified: 2 }
 
 # Writes of one document need not name the key.
+differs Shard key values
 when { update: "a", updates: [{ q: { y: 1 }, u: { $inc: { y: 1 } } }] }
 then { n: 1, nModified: 1 }
 when { update: "a", updates: [{ q: { z: 1 }, u: { $set: { k: 99 } }, upsert: true }] }

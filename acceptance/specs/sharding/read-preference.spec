@@ -6,13 +6,14 @@ given things
 when { find: "things", $readPreference: { mode: "secondaryPreferred", maxStalenessSeconds: 90, tags: [{ dc: "east" }, {}] } }
 docs
   { _id: 1 }
+differs Administrative commands that MongoDB rejects
 when { find: "things", $readPreference: { mode: "secondaryPreferred", maxStalenessSeconds: -1 } }
 docs
   { _id: 1 }
 when { find: "things", $readPreference: { mode: "secondaryPreferred", maxStalenessSeconds: 89 } }
 fails MaxStalenessOutOfRange
 when { find: "things", $readPreference: { mode: "secondaryPreferred", maxStalenessSeconds: 90.0 } }
-fails TypeMismatch
+then { ok: 1 }
 when { find: "things", $readPreference: { mode: "secondaryPreferred", tags: { dc: "east" } } }
 fails TypeMismatch
 
@@ -25,4 +26,4 @@ fails BadValue
 when { find: "things", $readPreference: { mode: "primary", tags: [{ dc: "east" }] } }
 fails BadValue
 when { find: "things", $readPreference: { mode: "best" } }
-fails FailedToParse
+fails BadValue

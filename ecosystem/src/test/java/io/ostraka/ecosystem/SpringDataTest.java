@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
-import org.bson.Document;
+import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -41,6 +41,7 @@ import org.springframework.data.mongodb.core.index.GeoSpatialIndexed;
 import org.springframework.data.mongodb.core.index.IndexResolver;
 import org.springframework.data.mongodb.core.index.Indexed;
 import org.springframework.data.mongodb.core.index.TextIndexed;
+import org.springframework.data.mongodb.core.mapping.Document;
 import org.springframework.data.mongodb.core.mapping.Sharded;
 import org.springframework.data.mongodb.core.mapping.TimeSeries;
 import org.springframework.data.mongodb.core.query.Query;
@@ -56,6 +57,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Timeout(300)
 class SpringDataTest {
     @Sharded(shardKey = "city", immutableKey = true)
+    @Document
     record Shop(
             @Id String id,
             String city,
@@ -67,6 +69,7 @@ class SpringDataTest {
 
             @Version Long version) {}
 
+    @Document
     record Account(@Id String id, @Indexed(unique = true) String email, int balance) {}
 
     @TimeSeries(timeField = "time", metaField = "sensor")
@@ -183,8 +186,8 @@ class SpringDataTest {
 
     private static void shard(String collection, String field) {
         client.getDatabase("admin")
-                .runCommand(new Document("shardCollection", "spring." + collection)
-                        .append("key", new Document(field, "hashed")));
+                .runCommand(BsonDocument.parse(
+                        "{shardCollection: 'spring." + collection + "', key: {" + field + ": 'hashed'}}"));
     }
 
     private static void createIndexes(Class<?> type) {

@@ -85,6 +85,8 @@ class CompatibilityTest {
                 .append(
                         "It names all that the manual of MongoDB 8.0 does. What is not here is answered with an error; the tables")
                 .append(" say why.\n");
+        // Routers and members both have it if test commands are enabled, which they are not in the shared cluster.
+        router.add("configureFailPoint");
         TreeSet<String> commands = new TreeSet<>(router);
         commands.addAll(member);
         section(text, "Commands", commands, documented.get("commands"), reasons);

@@ -16,6 +16,7 @@ import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -117,6 +118,9 @@ final class DataSizeCommand implements Command<DataSizeCommand.Request> {
             ShardKey key = KeyWalk.keyOf(collection, ShardKey.parse(pattern.toBson()));
             byte[] low = key.encodeBound(key.completeBound(request.min.get().toBson()));
             byte[] high = key.encodeBound(key.completeBound(request.max.get().toBson()));
+            if (Arrays.compareUnsigned(low, high) >= 0) {
+                return;
+            }
             long average = totals.documents() == 0 ? 0 : totals.bytes() / totals.documents();
             try (KeyWalk walk = new KeyWalk(view, collection, key, new KeyRange(low, high))) {
                 while (!reached && walk.next()) {

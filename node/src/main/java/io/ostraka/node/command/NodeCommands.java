@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 
@@ -164,9 +163,7 @@ public final class NodeCommands {
                 (_, _, options, _) -> parts.member().rules().all().queries().rows(options));
         stages.put(
                 "$currentOp",
-                (_, _, options, _) -> parts.current()
-                        .documents(options.getBoolean("idleConnections", BsonBoolean.FALSE)
-                                .getValue()));
+                (_, _, options, _) -> parts.current().documents(CurrentOperations.flag(options, "idleConnections")));
         return stages;
     }
 }

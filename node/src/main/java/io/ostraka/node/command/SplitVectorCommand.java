@@ -103,6 +103,9 @@ final class SplitVectorCommand implements Command<SplitVectorCommand.Request> {
         byte[] high = request.max()
                 .map(bound -> key.encodeBound(key.completeBound(bound.toBson())))
                 .orElse(key.highest());
+        if (Arrays.compareUnsigned(low, high) >= 0) {
+            return List.of();
+        }
         KeyRange range = new KeyRange(low, high);
         if (request.force()) {
             long all = 0;

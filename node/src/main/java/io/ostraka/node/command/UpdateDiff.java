@@ -3,6 +3,7 @@ package io.ostraka.node.command;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,16 +59,16 @@ final class UpdateDiff {
         for (RawCursor part = diff.cursor(); part.next(); ) {
             switch (part.name()) {
                 case "d" -> {
-                    for (RawCursor gone = part.document().cursor(); gone.next(); ) {
+                    for (RawCursor gone = section(part).cursor(); gone.next(); ) {
                         unset.add(before + gone.name());
                     }
                 }
                 case "u", "i" -> {
-                    for (RawCursor value = part.document().cursor(); value.next(); ) {
+                    for (RawCursor value = section(part).cursor(); value.next(); ) {
                         set.put(before + value.name(), value.value());
                     }
                 }
-                default -> within(before + part.name().substring(1), part.document());
+                default -> within(before + part.name().substring(1), section(part));
             }
         }
     }
@@ -80,12 +81,22 @@ final class UpdateDiff {
         for (RawCursor part = diff.cursor(); part.next(); ) {
             String name = part.name();
             if (name.equals("l")) {
+                if (!part.isNumber()) {
+                    throw ErrorCode.TYPE_MISMATCH.because("The array length in an oplog diff must be a number");
+                }
                 lengths.put(path, part.value().asNumber().intValue());
             } else if (name.startsWith("u")) {
                 set.put(path + "." + name.substring(1), part.value());
             } else if (name.startsWith("s")) {
-                within(path + "." + name.substring(1), part.document());
+                within(path + "." + name.substring(1), section(part));
             }
         }
+    }
+
+    private static RawDocument section(RawCursor part) {
+        if (!part.isDocument()) {
+            throw ErrorCode.TYPE_MISMATCH.because("Section '%s' of an oplog diff must be an object", part.name());
+        }
+        return part.document();
     }
 }

@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import org.bson.BsonArray;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonValue;
@@ -134,8 +133,8 @@ final class OutsideDocuments {
 
     private List<RawDocument> currentOperations(BsonValue source, Operation operation) {
         BsonDocument spec = source.isDocument() ? source.asDocument() : new BsonDocument();
-        boolean local = spec.getBoolean("localOps", BsonBoolean.FALSE).getValue();
-        boolean idle = spec.getBoolean("idleConnections", BsonBoolean.FALSE).getValue();
+        boolean local = CurrentOperations.flag(spec, "localOps");
+        boolean idle = CurrentOperations.flag(spec, "idleConnections");
         return local ? operations.documents(idle) : ofShards(spec, operation);
     }
 

@@ -1,11 +1,11 @@
 package io.ostraka.router.remote;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
-import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.MAX_STALENESS_OUT_OF_RANGE;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.wire.command.Operation;
 import java.util.List;
 import java.util.Locale;
@@ -52,7 +52,7 @@ record ReadPreference(Mode mode, List<BsonDocument> tags, long maxStalenessSecon
         try {
             mode = Mode.valueOf(word.toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException unknown) {
-            throw FAILED_TO_PARSE.because("Could not parse $readPreference mode '%s'.", word);
+            throw ErrorCode.BAD_VALUE.because("Could not parse $readPreference mode '%s'.", word);
         }
         List<BsonDocument> tags = tags(document.get("tags"));
         long staleness = staleness(document.get("maxStalenessSeconds"));
@@ -79,9 +79,9 @@ record ReadPreference(Mode mode, List<BsonDocument> tags, long maxStalenessSecon
         if (value == null) {
             return ANY_STALENESS;
         }
-        if (!value.isInt32() && !value.isInt64()) {
-            throw TYPE_MISMATCH.because(
-                    "maxStalenessSeconds must be a whole number of type int or long, not %s", value.getBsonType());
+        if (!value.isNumber()
+                || value.asNumber().doubleValue() != value.asNumber().longValue()) {
+            throw TYPE_MISMATCH.because("maxStalenessSeconds must be a whole number, not %s", value.getBsonType());
         }
         long seconds = value.asNumber().longValue();
         if (seconds != ANY_STALENESS && seconds < STALENESS_MIN_SECONDS) {

@@ -128,7 +128,7 @@ final class ChunkCommands {
             fields.value(accepted);
         }
         if (request.target.given() != 1) {
-            throw BAD_VALUE.because("moveChunk needs exactly one of find and bounds");
+            throw ErrorCode.INVALID_OPTIONS.because("moveChunk needs exactly one of find and bounds");
         }
         return request;
     }
@@ -144,7 +144,7 @@ final class ChunkCommands {
             fields.value(accepted);
         }
         if (request.min.isEmpty() && request.max.isEmpty()) {
-            throw BAD_VALUE.because("moveRange needs min, max or both");
+            throw ErrorCode.INVALID_OPTIONS.because("moveRange needs min, max or both");
         }
         return request;
     }

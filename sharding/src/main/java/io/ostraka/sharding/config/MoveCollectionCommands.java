@@ -213,6 +213,11 @@ final class MoveCollectionCommands {
         if (ended.isPresent()) {
             return ended.get();
         }
+        if (to.isEmpty()
+                && services.catalog().collection(request.namespace).isEmpty()
+                && Existing.isOnPrimary(services, request.namespace, operation)) {
+            return new BsonDocument();
+        }
         CollectionRow row = Existing.sharded(services, request.namespace, operation);
         ShardId taker = services.catalog().taker(to.orElseGet(this::least)).id();
         return copies.run(row, Copies.Form.whole(ID, taker, Purpose.UNSHARD), body, operation);

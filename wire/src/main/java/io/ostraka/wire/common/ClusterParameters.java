@@ -3,6 +3,7 @@ package io.ostraka.wire.common;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.NO_SUCH_KEY;
 
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.wire.command.Fields;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,9 +96,9 @@ public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlo
         if (asked.equals(new BsonString("*"))) {
             names.addAll(DEFAULTS.keySet());
         } else if (asked instanceof BsonArray array) {
-            array.forEach(name -> names.add(name.asString().getValue()));
+            array.forEach(name -> names.add(parameterName(name)));
         } else {
-            names.add(asked.asString().getValue());
+            names.add(parameterName(asked));
         }
         BsonArray shown = new BsonArray();
         for (String name : names) {
@@ -118,5 +119,12 @@ public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlo
         Map<String, BsonDocument> set = new TreeMap<>();
         stored.getDocument("set").forEach((name, value) -> set.put(name, value.asDocument()));
         return new ClusterParameters(set, stored.getBoolean("writesBlocked").getValue());
+    }
+
+    private static String parameterName(BsonValue name) {
+        if (!name.isString()) {
+            throw ErrorCode.TYPE_MISMATCH.because("getClusterParameter takes a string or an array of strings");
+        }
+        return name.asString().getValue();
     }
 }

@@ -3,6 +3,7 @@ package io.ostraka.wire.common;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.time.Clock;
 import io.ostraka.wire.command.Client;
 import io.ostraka.wire.command.Operation;
@@ -134,5 +135,14 @@ public final class CurrentOperations {
         RawCursor own = operation.request().cursor();
         boolean named = own.next() && own.typeByte() == 0x02;
         return operation.database() + "." + (named ? own.string() : "$cmd");
+    }
+
+    /** Reads a boolean option of the {@code $currentOp} stage. */
+    public static boolean flag(BsonDocument options, String name) {
+        if (options.get(name, BsonBoolean.FALSE) instanceof BsonBoolean value) {
+            return value.getValue();
+        }
+        throw ErrorCode.FAILED_TO_PARSE.because(
+                "The '%s' parameter of the $currentOp stage must be a boolean value", name);
     }
 }
