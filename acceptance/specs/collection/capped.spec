@@ -174,7 +174,7 @@ fails IDLFailedToParse
 when { convertToCapped: "plain", size: 0 }
 fails InvalidOptions
 when { convertToCapped: "plain", size: -1 }
-then { code: 51024 }
+then { code: 2 }
 when { create: "shown", viewOn: "plain" }
 then { ok: 1 }
 when { convertToCapped: "shown", size: 100000 }

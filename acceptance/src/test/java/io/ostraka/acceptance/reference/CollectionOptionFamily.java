@@ -24,6 +24,8 @@ final class CollectionOptionFamily implements Family {
                                         + " viewOn:'source' viewOn:'source',pipeline:[{$limit:1}] clusteredIndex:{key:{_id:1},unique:true} clusteredIndex:{key:{_id:1},unique:false} clusteredIndex:false timeseries:{timeField:'t'}"
                                         + " timeseries:{timeField:'t',metaField:'m',granularity:'minutes'} timeseries:{timeField:'t',bucketMaxSpanSeconds:100,bucketRoundingSeconds:100.0} timeseries:{timeField:'t',bucketMaxSpanSeconds:0,bucketRoundingSeconds:0}")
                         + ",");
+        // MongoDB 8.0.23 can abort when collMod sets these on a collection that is not capped.
+        String bounds = kind.startsWith("capped:true") ? " cappedSize:9000 cappedMax:7 cappedMax:0" : "";
         BsonDocument second = random.percent(25)
                 ? create(random, kind)
                 : Draw.document(
@@ -31,8 +33,8 @@ final class CollectionOptionFamily implements Family {
                         random.maybe(
                                 95,
                                 random.word(
-                                        COMMON
-                                                + " cappedSize:9000 cappedMax:7 cappedMax:0 expireAfterSeconds:'off' timeseries:{granularity:'hours'} timeseries:{granularity:'seconds'} viewOn:'other',pipeline:[] pipeline:[] viewOn:'other'")));
+                                        COMMON + bounds
+                                                + " expireAfterSeconds:'off' timeseries:{granularity:'hours'} timeseries:{granularity:'seconds'} viewOn:'other',pipeline:[] pipeline:[] viewOn:'other'")));
         return Case.of(
                         List.of(),
                         create(random, kind),
@@ -75,9 +77,7 @@ final class CollectionOptionFamily implements Family {
         if (validator || expiryIndex) {
             return Optional.of("Time series");
         }
-        boolean ignoredByMongodb = ostraka.contains("option not supported on a view: '")
-                || (difference.kind() == Difference.Kind.REJECTED
-                        && ostraka.contains("only supported on a capped collection"));
+        boolean ignoredByMongodb = ostraka.contains("option not supported on a view: '");
         return Optional.of("Options that cannot take effect").filter(_ -> ignoredByMongodb);
     }
 }

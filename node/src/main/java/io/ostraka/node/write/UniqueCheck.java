@@ -11,6 +11,7 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.lock.IndexKey;
 import io.ostraka.node.view.View;
 import io.ostraka.query.collation.Collation;
+import io.ostraka.query.index.IndexField;
 import io.ostraka.storage.KeyLookup;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -154,7 +155,8 @@ final class UniqueCheck implements AutoCloseable {
         BsonDocument value = new BsonDocument();
         StringJoiner text = new StringJoiner(", ", "{ ", " }");
         int at = 0;
-        for (String field : pattern.keySet()) {
+        for (IndexField indexed : index.definition().fields()) {
+            String field = indexed.path().text();
             value.append(field, values.get(at));
             text.add(field + ": " + (rules.isSimple() ? shown(values.get(at)) : folded(values.get(at))));
             at++;
