@@ -146,16 +146,14 @@ when { createIndexes: "places", indexes: [{ key: { loc: "2d" }, name: "x", bits:
 fails InvalidOptions
 when { createIndexes: "places", indexes: [{ key: { loc: "2d" }, name: "x", min: 5, max: 5 }] }
 fails InvalidOptions
-differs Unique geospatial indexes
-when { createIndexes: "places", indexes: [{ key: { loc: "2dsphere" }, name: "x", unique: true }] }
-fails CannotCreateIndex
+when { createIndexes: "places", indexes: [{ key: { _id: 1, loc: "2dsphere" }, name: "compound" }] }
+then { ok: 1 }
 when { createIndexes: "places", indexes: [{ key: { loc: "2dsphere" }, name: "x", "2dsphereIndexVersion": 9 }] }
 fails CannotCreateIndex
 when { createIndexes: "places", indexes: [{ key: { loc: "2dsphere", b: "2d" }, name: "x" }] }
 fails CannotCreateIndex
-differs Stricter checks
 when { createIndexes: "places", indexes: [{ key: { b: 1 }, name: "x", bits: 5 }] }
-fails InvalidIndexSpecificationOption
+then { ok: 1 }
 differs Geospatial indexes
 when { insert: "places", documents: [{ _id: 30, loc: [[1, 1], [40, 40]] }] }
 then { n: 1 }

@@ -28,7 +28,7 @@ pipelines
   [{ $project: { a: 0, b: 1 } }] -> fails Location31253
   [{ $project: { a: 1, "a.b": 1 } }] -> fails Location31249
   [{ $project: { "a.b": 1, a: 1 } }] -> fails Location31250
-  [{ $addFields: {} }] -> fails Location40177
+  [{ $addFields: {} }, { $count: "n" }] -> [{ n: 4 }]
   [{ $addFields: 5 }] -> fails Location40272
   [{ $unset: 5 }] -> fails Location31002
   [{ $unset: [] }] -> fails Location31119

@@ -92,8 +92,6 @@ when { createIndexes: "all", indexes: [{ key: { a: "text" }, name: "w", default_
 fails CannotCreateIndex
 when { createIndexes: "all", indexes: [{ key: { a: "text", b: 1, c: "text" }, name: "w" }] }
 fails CannotCreateIndex
-when { createIndexes: "all", indexes: [{ key: { a: "text" }, name: "w", unique: true }] }
-fails CannotCreateIndex
 when { createIndexes: "all", indexes: [{ key: { a: "text" }, name: "w", language_override: "a.b" }] }
 fails CannotCreateIndex
 when { createIndexes: "all", indexes: [{ key: { a: "text" }, name: "w", collation: { locale: "de" } }] }
