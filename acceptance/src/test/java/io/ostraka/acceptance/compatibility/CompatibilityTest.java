@@ -36,13 +36,13 @@ import org.junit.jupiter.api.io.TempDir;
 class CompatibilityTest {
     private static final Map<String, String> TITLES = Map.of(
             "filters", "Filter operators",
-            "projections", "Projection operators beside expressions",
-            "metadata", "What `$meta` tells",
+            "projections", "Projection operators",
+            "metadata", "`$meta` keywords",
             "updates", "Update operators",
             "modifiers", "Modifiers of `$push`",
             "stages", "Aggregation stages",
             "accumulators", "Accumulators",
-            "windows", "Window operators beside the accumulators",
+            "windows", "Window operators (in addition to accumulators)",
             "expressions", "Expressions");
 
     private static final Path DOCUMENT = Path.of("..", "docs", "compatibility.md");
@@ -81,18 +81,18 @@ class CompatibilityTest {
         Map<String, TreeSet<String>> reasons = lists("/mongodb-8.0-reasons.txt");
         StringBuilder text = new StringBuilder();
         text.append(
-                        "# Compatibility\n\nGenerated from the tables of the programs by `CompatibilityTest`; do not edit. ")
+                        "# Compatibility\n\nGenerated from the command and operator tables by `CompatibilityTest`; do not edit. ")
                 .append(
-                        "It names all that the manual of MongoDB 8.0 does. What is not here is answered with an error; the tables")
+                        "Each section lists the supported names of MongoDB 8.0. Unsupported names return an error; the tables")
                 .append(" say why.\n");
         // Routers and members both have it if test commands are enabled, which they are not in the shared cluster.
         router.add("configureFailPoint");
         TreeSet<String> commands = new TreeSet<>(router);
         commands.addAll(member);
         section(text, "Commands", commands, documented.get("commands"), reasons);
-        text.append("\nOn a member alone and not through a router: ")
+        text.append("\nOnly on `mongod`: ")
                 .append(names(without(member, router)))
-                .append("\n\nThrough a router alone: ")
+                .append("\n\nOnly on `mongos`: ")
                 .append(names(without(router, member)))
                 .append("\n");
         Map<String, Collection<String>> words = new LinkedHashMap<>();
@@ -130,7 +130,7 @@ class CompatibilityTest {
         if (missing.isEmpty()) {
             return;
         }
-        text.append("\n| not here | why |\n|---|---|\n");
+        text.append("\n| Unsupported | Reason |\n|---|---|\n");
         reasons.forEach((reason, all) -> {
             TreeSet<String> explained = new TreeSet<>(missing);
             explained.retainAll(all);

@@ -64,7 +64,7 @@ class TidyTest {
         String later = "TO" + "DO|FIX" + "ME|@Dis" + "abled|@Ig" + "nore";
         for (Path source : sources()) {
             for (String line : Files.readAllLines(source, StandardCharsets.UTF_8)) {
-                if (line.matches(".*\\b(" + later + ")\\b.*")) {
+                if (line.matches(".*(?<!\\w)(" + later + ")\\b.*")) {
                     found.add(source + ": " + line.strip());
                 }
             }

@@ -60,6 +60,10 @@ public final class InProcess {
      * @param network where it speaks to others without sockets
      */
     public static ProcessSettings settings(int port, Optional<Network> network) {
+        return settings(port, network, StartParameters.DEFAULT);
+    }
+
+    public static ProcessSettings settings(int port, Optional<Network> network, StartParameters parameters) {
         return new ProcessSettings(
                 List.of("127.0.0.1"),
                 port,
@@ -71,7 +75,7 @@ public final class InProcess {
                 ProcessHooks.NONE,
                 List.of(),
                 new BsonDocument(),
-                StartParameters.DEFAULT,
+                parameters,
                 Clock.SYSTEM,
                 Ids.system());
     }

@@ -10,9 +10,9 @@ import io.ostraka.router.gather.MergeOrder;
 import io.ostraka.router.gather.MergedCursor;
 import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.gather.Threads;
-import io.ostraka.router.remote.ReplicaSet;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,7 +75,7 @@ public class MergeBench {
         List<ShardCursor> cursors = new ArrayList<>();
         for (int shard = 0; shard < SHARDS; shard++) {
             // All is in the first batches: nobody is asked for more.
-            ReplicaSet unasked = new ReplicaSet(null, "shard" + shard + "/host:1");
+            ReplicaSetClient unasked = new ReplicaSetClient(null, "shard" + shard + "/host:1");
             cursors.add(new ShardCursor(new ShardId("shard" + shard), unasked, replies.get(shard)));
         }
         MergedCursor.Shape sorted = new MergedCursor.Shape(Optional.of(order), 0, 0, UnaryOperator.identity(), false);

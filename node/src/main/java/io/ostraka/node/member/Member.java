@@ -53,10 +53,10 @@ import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.request.Bypass;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.bson.BsonDocument;
@@ -186,7 +186,7 @@ public final class Member implements AutoCloseable {
                 LOG.info("the members of {} are not as configured yet: {}", settings.setName(), e.getMessage());
             }
             try {
-                untilOver.waitFor(new CompletableFuture<>(), FOLLOWS_AGAIN_NANOS);
+                untilOver.sleep(Duration.ofNanos(FOLLOWS_AGAIN_NANOS));
             } catch (CommandException over) {
                 return;
             }

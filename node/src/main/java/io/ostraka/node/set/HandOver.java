@@ -8,11 +8,11 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -129,7 +129,7 @@ public final class HandOver {
             if (set.parts().clock().nanos() - end >= 0) {
                 return Optional.empty();
             }
-            operation.waitFor(new CompletableFuture<>(), ReplicaSet.LOOK_AGAIN_NANOS);
+            operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
         }
     }
 

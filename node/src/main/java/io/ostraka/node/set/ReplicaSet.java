@@ -27,13 +27,13 @@ import io.ostraka.storage.Stamp;
 import io.ostraka.wire.command.HybridClock;
 import io.ostraka.wire.command.Operation;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -425,7 +425,7 @@ public final class ReplicaSet {
             if (millis > 0 && parts.clock().nanos() - end >= 0) {
                 return false;
             }
-            operation.waitFor(new CompletableFuture<>(), pause);
+            operation.sleep(Duration.ofNanos(pause));
             pause = Math.min(2 * pause, LOOK_AGAIN_NANOS); // most have it within a few milliseconds
             before = applied;
         }

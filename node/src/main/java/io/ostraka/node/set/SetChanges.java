@@ -16,6 +16,7 @@ import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
 import io.ostraka.storage.Engine;
 import io.ostraka.wire.command.Operation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -408,9 +409,7 @@ public final class SetChanges {
 
     private static void awaitTurn(ReentrantLock lock, Operation operation) {
         while (!lock.tryLock()) {
-            if (operation.waitFor(new CompletableFuture<>(), ReplicaSet.LOOK_AGAIN_NANOS)) {
-                throw new IllegalStateException("nobody completes a pause");
-            }
+            operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
         }
     }
 
@@ -443,7 +442,7 @@ public final class SetChanges {
             if (settled) {
                 return;
             }
-            operation.waitFor(new CompletableFuture<>(), ReplicaSet.LOOK_AGAIN_NANOS);
+            operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
         }
     }
 
@@ -615,7 +614,7 @@ public final class SetChanges {
 
     private void awaitLeadership(Operation operation) {
         while (set.group().leadership().isEmpty()) {
-            operation.waitFor(new CompletableFuture<>(), ReplicaSet.LOOK_AGAIN_NANOS);
+            operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
         }
     }
 

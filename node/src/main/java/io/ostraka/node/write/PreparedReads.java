@@ -10,9 +10,9 @@ import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.storage.Overlay;
 import io.ostraka.wire.command.Operation;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -118,7 +118,7 @@ public final class PreparedReads {
                 throw EXCEEDED_TIME_LIMIT.because(
                         "a transaction of several shards that this read must know of is not decided yet; try again");
             }
-            boolean unused = operation.waitFor(new CompletableFuture<>(), pause);
+            operation.sleep(Duration.ofNanos(pause));
             waited += pause;
             pause = Math.min(LAST_PAUSE_NANOS, 2 * pause);
         }

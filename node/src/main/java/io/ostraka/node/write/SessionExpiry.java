@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,9 +45,7 @@ public final class SessionExpiry implements Runnable {
     public void run() {
         while (true) {
             try {
-                if (operation.waitFor(new CompletableFuture<>(), limits.pause().toNanos())) {
-                    throw new IllegalStateException("nobody completes a pause");
-                }
+                operation.sleep(Duration.ofNanos(limits.pause().toNanos()));
             } catch (CommandException over) {
                 LOG.debug("session records are looked at no more: {}", over.getMessage());
                 return;

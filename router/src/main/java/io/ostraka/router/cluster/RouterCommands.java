@@ -16,7 +16,6 @@ import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.RulesOfCluster;
 import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.gather.ShardRequest;
-import io.ostraka.router.remote.ReplicaSet;
 import io.ostraka.router.routing.DatabasePlacement;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.wire.client.ClusterClient;
@@ -29,6 +28,7 @@ import io.ostraka.wire.common.ConnPoolStatsCommand;
 import io.ostraka.wire.common.DropConnectionsCommand;
 import io.ostraka.wire.common.ProcessInfo;
 import io.ostraka.wire.common.Small;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -162,11 +162,11 @@ final class RouterCommands {
     /** {@code {set: {hosts: [{addr, ok, ismaster, hidden, secondary, pingTimeMillis, tags?} …]}}}. */
     private BsonDocument sets(Operation operation) {
         BsonDocument sets = new BsonDocument();
-        List<ReplicaSet> all = new ArrayList<>(List.of(services.config().set()));
+        List<ReplicaSetClient> all = new ArrayList<>(List.of(services.config().set()));
         services.shards()
                 .known(operation)
                 .forEach(shard -> all.add(services.shards().get(shard, operation)));
-        all.forEach(set -> sets.append(set.name(), new BsonDocument("hosts", set.shown(operation))));
+        all.forEach(set -> sets.append(set.name(), new BsonDocument("hosts", set.describeMembers(operation))));
         return sets;
     }
 

@@ -8,6 +8,7 @@ import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.command.QueryRules;
 import io.ostraka.wire.common.ClusterRules;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -88,8 +89,7 @@ public final class RulesOfCluster implements QueryRules {
         long changed = services.clock().nanos();
         if (!others.haveAllAsked(operation)) {
             long passed = services.clock().nanos() - changed;
-            boolean unused =
-                    operation.waitFor(new CompletableFuture<>(), FRESH_NANOS + ANSWERS_MILLIS * 1_000_000L - passed);
+            operation.sleep(Duration.ofNanos(FRESH_NANOS + ANSWERS_MILLIS * 1_000_000L - passed));
         }
     }
 

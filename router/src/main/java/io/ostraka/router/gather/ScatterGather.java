@@ -3,9 +3,9 @@ package io.ostraka.router.gather;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.router.remote.ReplicaSet;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -58,10 +58,11 @@ public final class ScatterGather {
 
     private ShardAnswer one(String database, ShardRequest request, Operation operation) {
         try {
-            ReplicaSet set = shards.get(request.shard(), operation);
+            ReplicaSetClient set = shards.get(request.shard(), operation);
             if (request.read()) {
                 targets.read(operation);
-                ReplicaSet.Answer answer = set.read(database, request.command(), request.sequences(), operation);
+                ReplicaSetClient.ReadReply answer =
+                        set.read(database, request.command(), request.sequences(), operation);
                 return new ShardAnswer.Done(request.shard(), answer.host().map(set::only), answer.reply());
             }
             RawDocument reply =

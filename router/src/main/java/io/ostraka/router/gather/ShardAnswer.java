@@ -3,7 +3,7 @@ package io.ostraka.router.gather;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.router.remote.ReplicaSet;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.Optional;
 
 /** What one shard answered. */
@@ -15,7 +15,7 @@ public sealed interface ShardAnswer {
      *
      * @param only the one member that has the cursor the reply may tell of, where it need not be the primary
      */
-    record Done(ShardId shard, Optional<ReplicaSet> only, RawDocument reply) implements ShardAnswer {}
+    record Done(ShardId shard, Optional<ReplicaSetClient> only, RawDocument reply) implements ShardAnswer {}
 
     /** It did not, or nobody knows. */
     record Failed(ShardId shard, CommandException error) implements ShardAnswer {}

@@ -5,9 +5,9 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
-import io.ostraka.router.remote.ReplicaSet;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -24,7 +24,7 @@ public final class ShardCursor {
     private static final int OVERHEAD = 16;
 
     private final ShardId shard;
-    private final ReplicaSet set;
+    private final ReplicaSetClient set;
     private final String database;
     private final String collection;
     private RawDocument opening;
@@ -33,7 +33,7 @@ public final class ShardCursor {
     private Optional<RawDocument> resumeToken = Optional.empty();
 
     /** @param reply of the command that opened it: {@code {cursor: {firstBatch, id, ns}}} */
-    public ShardCursor(ShardId shard, ReplicaSet set, RawDocument reply) {
+    public ShardCursor(ShardId shard, ReplicaSetClient set, RawDocument reply) {
         this.shard = shard;
         this.set = set;
         opening = reply;

@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.SHARD_NOT_FOUND;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -24,7 +25,7 @@ public final class Shards {
     private final ClusterClient client;
     private final ConfigServers config;
     private final ReentrantLock refreshing = new ReentrantLock();
-    private volatile Map<ShardId, ReplicaSet> known = Map.of();
+    private volatile Map<ShardId, ReplicaSetClient> known = Map.of();
     private volatile long chunkBytes;
 
     public Shards(ClusterClient client, ConfigServers config) {
@@ -33,11 +34,11 @@ public final class Shards {
     }
 
     /** @throws io.ostraka.core.error.CommandException 70 ShardNotFound */
-    public ReplicaSet get(ShardId shard, Operation operation) {
+    public ReplicaSetClient get(ShardId shard, Operation operation) {
         if (shard.equals(ShardId.CONFIG) || shard.equals(CATALOG)) {
             return config.set();
         }
-        ReplicaSet found = known.get(shard);
+        ReplicaSetClient found = known.get(shard);
         if (found == null) {
             found = refresh(operation).get(shard);
         }
@@ -54,7 +55,7 @@ public final class Shards {
 
     /** All shards, as known here; never empty while the cluster has any. */
     public List<ShardId> known(Operation operation) {
-        Map<ShardId, ReplicaSet> now = known;
+        Map<ShardId, ReplicaSetClient> now = known;
         return List.copyOf((now.isEmpty() ? refresh(operation) : now).keySet());
     }
 
@@ -63,17 +64,17 @@ public final class Shards {
         return chunkBytes;
     }
 
-    private Map<ShardId, ReplicaSet> refresh(Operation operation) {
+    private Map<ShardId, ReplicaSetClient> refresh(Operation operation) {
         operation.awaitLock(refreshing, LONGEST_WAIT_NANOS);
         try {
-            Map<ShardId, ReplicaSet> now = new TreeMap<>();
+            Map<ShardId, ReplicaSetClient> now = new TreeMap<>();
             BsonDocument reply = config.ask(new BsonDocument("_configsvrGetShards", new BsonInt32(1)), operation);
             for (BsonValue row : reply.getArray("shards")) {
                 ShardId id = new ShardId(row.asDocument().getString("_id").getValue());
                 String host = row.asDocument().getString("host").getValue();
-                ReplicaSet old = known.get(id);
+                ReplicaSetClient old = known.get(id);
                 boolean same = old != null && old.connectionString().equals(host);
-                now.put(id, same ? old : new ReplicaSet(client, host));
+                now.put(id, same ? old : new ReplicaSetClient(client, host));
             }
             known = java.util.Collections.unmodifiableMap(now);
             if (reply.isNumber("chunkBytes")) {
@@ -89,7 +90,7 @@ public final class Shards {
     public void forget(ShardId shard) {
         refreshing.lock();
         try {
-            Map<ShardId, ReplicaSet> rest = new TreeMap<>(known);
+            Map<ShardId, ReplicaSetClient> rest = new TreeMap<>(known);
             rest.remove(shard);
             known = java.util.Collections.unmodifiableMap(rest);
         } finally {

@@ -6,7 +6,6 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.write.OplogTrim;
-import io.ostraka.router.remote.ReplicaSet;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.RouterProcess;
@@ -22,6 +21,7 @@ import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.command.SlowSettings;
 import io.ostraka.wire.common.ProcessHooks;
 import io.ostraka.wire.common.RecentLog;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
 import io.ostraka.wire.transport.FrameBounds;
 import io.ostraka.wire.transport.InMemoryNetwork;
 import io.ostraka.wire.transport.Network;
@@ -257,7 +257,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** Tells the cluster of a shard, or where a shard it knows is now. */
     private void join(EmbeddedSet shard) {
         BsonDocument command = new BsonDocument("addShard", new BsonString(shard.connectionString()));
-        ReplicaSet there = new ReplicaSet(client(), config.connectionString());
+        ReplicaSetClient there = new ReplicaSetClient(client(), config.connectionString());
         RawDocument unused = there.run("admin", RawDocument.of(command), Map.of(), true, operation(command, "admin"));
     }
 

@@ -13,6 +13,7 @@ import io.ostraka.sharding.ddl.ReshardCollection;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -92,7 +92,7 @@ final class CheckMetadataCommand {
         if (first.isEmpty()) {
             return first;
         }
-        boolean unused = operation.waitFor(new CompletableFuture<>(), PAUSE_NANOS);
+        operation.sleep(Duration.ofNanos(PAUSE_NANOS));
         List<BsonDocument> second = MetadataCheck.of(gather(request, operation), request.indexes);
         return second.stream().filter(first::contains).toList();
     }

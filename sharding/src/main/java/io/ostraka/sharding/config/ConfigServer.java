@@ -17,15 +17,15 @@ import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
-import io.ostraka.sharding.remote.Peers;
+import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.sharding.stats.TransitionCounters;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -82,7 +82,8 @@ public final class ConfigServer implements AutoCloseable {
         untilClosed = Operation.ofProcess("config server", "admin", Deadline.never(parts.clock()));
         Changelog changelog = new Changelog(parts.address(), parts.clock(), parts.ids());
         ClusterCatalog catalog = new ClusterCatalog(parts.store(), changelog, parts.clock(), parts.ids());
-        Peers shards = new Peers(parts.client(), id -> catalog.shard(id).hosts());
+        ShardClients shards =
+                new ShardClients(parts.client(), id -> catalog.shard(id).hosts());
         CollectionChanges changes = new CollectionChanges(catalog);
         MovePlans plans = new MovePlans(catalog);
         Reshardings reshardings = new Reshardings(catalog);
@@ -184,7 +185,7 @@ public final class ConfigServer implements AutoCloseable {
                 if (!now.equals(told) && tell()) {
                     told = now;
                 }
-                boolean unused = untilClosed.waitFor(new CompletableFuture<>(), LOOKS_NANOS);
+                untilClosed.sleep(Duration.ofNanos(LOOKS_NANOS));
             }
         } catch (CommandException over) {
             LOG.debug("the next primary tells the shards: {}", over.getMessage());

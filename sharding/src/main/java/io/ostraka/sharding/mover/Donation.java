@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.KeyRange;
@@ -21,7 +22,10 @@ import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
+import io.ostraka.wire.replicaset.RetryPolicy;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -278,16 +282,13 @@ final class Donation {
     }
 
     private void callRecipient(BsonDocument command) {
-        CommandException last = null;
-        for (String host : recipients) {
-            try {
-                var ignored = parts.call(host, command);
-                return;
-            } catch (CommandException e) {
-                last = e;
-            }
-        }
-        throw last;
+        RawDocument unused = new ReplicaSetClient(parts.client(), String.join(",", recipients))
+                .run(
+                        "admin",
+                        RawDocument.of(command),
+                        Map.of(),
+                        RetryPolicy.INTERNAL,
+                        parts.operation(command.getFirstKey()));
     }
 
     private void awaitCaughtUp() {

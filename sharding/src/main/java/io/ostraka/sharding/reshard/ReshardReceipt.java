@@ -12,7 +12,7 @@ import io.ostraka.node.view.View;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.mover.MoverParts;
-import io.ostraka.sharding.remote.Peers;
+import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Rows;
 import io.ostraka.wire.command.Deadline;
@@ -71,7 +71,7 @@ final class ReshardReceipt implements ReshardStream.Owner {
     private volatile boolean stopped;
     private final long began;
 
-    ReshardReceipt(MoverParts parts, Peers peers, Request request, ShardId self) {
+    ReshardReceipt(MoverParts parts, ShardClients peers, Request request, ShardId self) {
         this.parts = parts;
         this.request = request;
         this.began = parts.clock().nanos();

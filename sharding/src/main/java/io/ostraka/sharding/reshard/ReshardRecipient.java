@@ -13,7 +13,7 @@ import io.ostraka.node.write.CollectionWriter;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.mover.MoverParts;
-import io.ostraka.sharding.remote.Peers;
+import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.sharding.shard.ReshardRows;
 import io.ostraka.sharding.shard.ShardIdentity;
 import io.ostraka.sharding.shard.StoredRows;
@@ -134,14 +134,14 @@ final class ReshardRecipient implements AutoCloseable {
     }
 
     /** The shards at the addresses the config servers know. */
-    private Peers peers() {
+    private ShardClients peers() {
         Map<ShardId, List<String>> hosts = new ConcurrentHashMap<>();
         for (BsonValue shard : parts.config(new BsonDocument("_configsvrGetShards", new BsonInt32(1)))
                 .getArray("shards")) {
             ShardRow row = ShardRow.of(shard.asDocument());
             hosts.put(row.id(), row.hosts());
         }
-        return new Peers(parts.client(), shard -> hosts.getOrDefault(shard, List.of()));
+        return new ShardClients(parts.client(), shard -> hosts.getOrDefault(shard, List.of()));
     }
 
     private void make(ReshardReceipt.Request request, Operation operation) {

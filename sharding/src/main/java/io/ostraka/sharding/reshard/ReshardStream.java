@@ -10,7 +10,7 @@ import io.ostraka.node.write.CopyWrite;
 import io.ostraka.sharding.loop.Pause;
 import io.ostraka.sharding.mover.MoverParts;
 import io.ostraka.sharding.mover.SessionIntake;
-import io.ostraka.sharding.remote.Peers;
+import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.sharding.shard.ReshardRows;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.wire.command.Deadline;
@@ -55,7 +55,7 @@ final class ReshardStream implements Runnable {
     }
 
     private final MoverParts parts;
-    private final Peers peers;
+    private final ShardClients peers;
     private final ReshardReceipt.Request request;
     private final ReshardReceipt.Donor donor;
     private final ShardId self;
@@ -74,7 +74,13 @@ final class ReshardStream implements Runnable {
     private volatile boolean ended;
 
     /** @param place of the donor among all donors */
-    ReshardStream(MoverParts parts, Peers peers, ReshardReceipt.Request request, int place, ShardId self, Owner owner) {
+    ReshardStream(
+            MoverParts parts,
+            ShardClients peers,
+            ReshardReceipt.Request request,
+            int place,
+            ShardId self,
+            Owner owner) {
         pause = new Pause(parts.clock());
         this.parts = parts;
         this.peers = peers;

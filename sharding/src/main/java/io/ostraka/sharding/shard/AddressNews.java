@@ -4,8 +4,8 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.time.Clock;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -51,7 +51,7 @@ public final class AddressNews implements Runnable {
                 if (mine.isPresent() && !now.equals(told) && tell(mine.get(), now)) {
                     told = now;
                 }
-                boolean unused = untilOver.waitFor(new CompletableFuture<>(), LOOKS_NANOS);
+                untilOver.sleep(Duration.ofNanos(LOOKS_NANOS));
             }
         } catch (CommandException over) {
             LOG.debug("the next primary tells where it is: {}", over.getMessage());

@@ -24,12 +24,12 @@ import io.ostraka.node.write.CollectionWriter;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonArray;
@@ -217,7 +217,7 @@ public final class CollectionPreparation {
                 }
             }
             operation.checkAlive();
-            boolean ignored = operation.waitFor(new CompletableFuture<>(), millis * 1_000_000);
+            operation.sleep(Duration.ofMillis(millis));
             millis = Math.min(LAST_DRAIN_MILLIS, millis * 2);
         }
     }

@@ -2,14 +2,13 @@ package io.ostraka.sharding.shard;
 
 import static io.ostraka.core.error.ErrorCode.SHARDING_STATE_NOT_INITIALIZED;
 
-import io.ostraka.core.error.CommandException;
-import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.sharding.remote.Peers;
+import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.command.ClusterTimeSource;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.replicaset.ConfigRequests;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -19,10 +18,8 @@ import org.bson.BsonTimestamp;
 
 /** A shard's way to the config servers. */
 public final class ConfigLink {
-    /** Within which the config servers say what an operation waits for. */
-    private static final long ANSWERS_MILLIS = 30_000;
 
-    private final Peers config;
+    private final ShardClients config;
     private final ClusterTimeSource time;
     private volatile BsonTimestamp lastHeard;
     /** Whether what this member knew when it began to lead is not less than what the one before it had heard. */
@@ -36,7 +33,7 @@ public final class ConfigLink {
      */
     public ConfigLink(ClusterClient client, ClusterTimeSource time, Supplier<Optional<ShardIdentity>> identity) {
         this.time = time;
-        config = new Peers(client, ignored -> hosts(identity));
+        config = new ShardClients(client, ignored -> hosts(identity));
     }
 
     private static List<String> hosts(Supplier<Optional<ShardIdentity>> identity) {
@@ -53,17 +50,7 @@ public final class ConfigLink {
      *     answer comes in time; what {@link #call} throws
      */
     public BsonDocument ask(BsonDocument question, Operation operation) {
-        operation.checkAlive();
-        try {
-            return call(question, operation.deadline().atMost(ANSWERS_MILLIS));
-        } catch (CommandException failed) {
-            operation.checkAlive();
-            if (failed.code() == ErrorCode.MAX_TIME_MS_EXPIRED) {
-                throw ErrorCode.CONFIG_SERVER_UNREACHABLE.because(
-                        "the config servers did not answer within %d seconds", ANSWERS_MILLIS / 1000);
-            }
-            throw failed;
-        }
+        return ConfigRequests.withTimeout(operation, deadline -> call(question, deadline));
     }
 
     /**

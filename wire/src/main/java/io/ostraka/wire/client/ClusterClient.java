@@ -18,11 +18,11 @@ import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.transport.ReaderThreads;
 import io.ostraka.wire.transport.Transport;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinTask;
 import org.bson.BsonTimestamp;
@@ -112,7 +112,7 @@ public final class ClusterClient implements AutoCloseable {
             int size = reply.size();
             if (reply.find(ClusterProtocol.NOT_ADMITTED) != null
                     && parts.clock().nanos() - start < RequestMemory.WAIT_TIMEOUT_NANOS) {
-                boolean unused = operation.waitFor(new CompletableFuture<>(), ADMISSION_RETRY_NANOS);
+                operation.sleep(Duration.ofNanos(ADMISSION_RETRY_NANOS));
             } else if (operation.memory().tryReserveReply(size)
                     || size <= UNREJECTED_REPLY_BYTES
                     || reply.find("cursor") == null) {

@@ -10,6 +10,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.time.Bell;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -334,6 +335,11 @@ public final class Operation {
     /** From here on the operation may have changed something. */
     public void proposes() {
         proposed.set(true);
+    }
+
+    /** Pauses. Throws as {@link #checkAlive} does if the operation is killed or times out meanwhile. */
+    public void sleep(Duration duration) {
+        boolean unused = waitFor(new CompletableFuture<>(), duration.toNanos());
     }
 
     /** Whether it may have changed something, here or elsewhere. */

@@ -1,4 +1,4 @@
-package io.ostraka.router.remote;
+package io.ostraka.wire.replicaset;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.MAX_STALENESS_OUT_OF_RANGE;
@@ -16,9 +16,9 @@ import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
- * From which members of a set a client lets itself be answered.
+ * A client's read preference.
  *
- * @param tags sets of tags, the first that somebody has counts; empty for any member
+ * @param tags tag sets in order of preference; empty for any member
  * @param maxStalenessSeconds how far a secondary may be behind; -1 for any
  * @param raw as the client sent it
  */
@@ -31,13 +31,12 @@ record ReadPreference(Mode mode, List<BsonDocument> tags, long maxStalenessSecon
         NEAREST
     }
 
-    /** The protocol's least: members tell how far they are only so often. */
+    /** The minimum that the driver specification allows. */
     private static final long STALENESS_MIN_SECONDS = 90;
 
-    /** What a client says that wants no bound. */
     private static final long ANY_STALENESS = -1;
 
-    /** An operation's, where it lets a secondary answer. */
+    /** Returns the operation's read preference if it allows a secondary. */
     static Optional<ReadPreference> of(Operation operation) {
         if (operation.isInTransaction()) {
             return Optional.empty();

@@ -1,0 +1,33 @@
+package io.ostraka.wire.replicaset;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.wire.command.Deadline;
+import io.ostraka.wire.command.Operation;
+import java.time.Duration;
+import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+
+/** Limits metadata requests to the config servers, because other operations may be waiting for the same reply. */
+@NullMarked
+public final class ConfigRequests {
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private ConfigRequests() {}
+
+    /** Runs a request, and fails with ConfigServerUnreachable if it times out before the operation does. */
+    public static <T> T withTimeout(Operation operation, Function<Deadline, T> request) {
+        operation.checkAlive();
+        try {
+            return request.apply(operation.deadline().atMost(TIMEOUT.toMillis()));
+        } catch (CommandException error) {
+            operation.checkAlive();
+            if (error.code() == ErrorCode.MAX_TIME_MS_EXPIRED) {
+                throw ErrorCode.CONFIG_SERVER_UNREACHABLE.because(
+                        "The config servers did not reply within %d seconds. Check that a majority of them is running.",
+                        TIMEOUT.toSeconds());
+            }
+            throw error;
+        }
+    }
+}

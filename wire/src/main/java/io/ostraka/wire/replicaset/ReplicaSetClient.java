@@ -1,0 +1,208 @@
+package io.ostraka.wire.replicaset;
+
+import static io.ostraka.core.error.ErrorCode.FAILED_TO_SATISFY_READ_PREFERENCE;
+import static io.ostraka.core.error.ErrorCode.HOST_UNREACHABLE;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.time.Clock;
+import io.ostraka.wire.client.ClusterClient;
+import io.ostraka.wire.command.Deadline;
+import io.ostraka.wire.command.Operation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+
+/** Runs commands on one replica set, following elections and membership changes. Thread-safe. */
+@NullMarked
+public final class ReplicaSetClient {
+    private static final long DISCOVERY_TIMEOUT_MILLIS = 2_000;
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
+
+    private final ClusterClient client;
+    private final String connectionString;
+    private final AtomicInteger rotation = new AtomicInteger();
+    private volatile List<String> hosts;
+    private volatile String primary;
+    private volatile String name;
+    private volatile ReplicaSetTopology topology = ReplicaSetTopology.UNKNOWN;
+
+    /** Creates a client for {@code name/host:port,host:port}. Without a name, the first member that replies supplies it. */
+    public ReplicaSetClient(ClusterClient client, String connectionString) {
+        this.client = client;
+        this.connectionString = connectionString;
+        hosts = hostsOf(connectionString);
+        primary = hosts.getFirst();
+        name = connectionString.substring(0, Math.max(0, connectionString.indexOf('/')));
+    }
+
+    public static List<String> hostsOf(String connectionString) {
+        return List.of(
+                connectionString.substring(connectionString.indexOf('/') + 1).split(","));
+    }
+
+    public String connectionString() {
+        return connectionString;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public List<String> hosts() {
+        return hosts;
+    }
+
+    /** The last known primary. */
+    public String primary() {
+        return primary;
+    }
+
+    /** Probes the members and describes them for {@code connPoolStats}. */
+    public BsonArray describeMembers(Operation operation) {
+        return ReplicaSetTopology.probe(client, hosts, operation).describe(hosts);
+    }
+
+    /** Runs a client's command on the primary. */
+    public RawDocument run(
+            String database,
+            RawDocument command,
+            Map<String, List<RawDocument>> sequences,
+            boolean idempotent,
+            Operation operation) {
+        return run(
+                database,
+                command,
+                sequences,
+                idempotent ? RetryPolicy.IDEMPOTENT : RetryPolicy.AT_MOST_ONCE,
+                operation);
+    }
+
+    /** Runs a command on the primary and returns its reply. An error reply is thrown as a {@link CommandException}. */
+    public RawDocument run(
+            String database,
+            RawDocument command,
+            Map<String, List<RawDocument>> sequences,
+            RetryPolicy policy,
+            Operation operation) {
+        Clock clock = operation.deadline().clock();
+        long searchStart = clock.nanos();
+        while (true) {
+            List<CommandException> errors = new ArrayList<>();
+            for (String member : primaryFirst()) {
+                long sent = clock.nanos();
+                try {
+                    RawDocument reply = client.run(member, database, command, sequences, operation);
+                    primary = member;
+                    return reply;
+                } catch (CommandException error) {
+                    if (!policy.allowsRetry(error)) {
+                        throw policy.report(error, name);
+                    }
+                    errors.add(error);
+                    if (clock.nanos() - sent > RetryPolicy.ELECTION_TIMEOUT.toNanos()) {
+                        // The member ran the command as primary, so the election starts only now.
+                        searchStart = clock.nanos();
+                    }
+                }
+            }
+            if (clock.nanos() - searchStart >= policy.timeout(errors).toNanos()) {
+                throw policy != RetryPolicy.INTERNAL && RetryPolicy.isNotPrimary(errors.getLast())
+                        ? noPrimary()
+                        : policy.report(errors.getLast(), name);
+            }
+            operation.checkAlive();
+            discover(operation);
+            operation.sleep(RETRY_INTERVAL);
+        }
+    }
+
+    private CommandException noPrimary() {
+        return HOST_UNREACHABLE.because(
+                "Replica set %s has had no primary for %d seconds. Start a majority of its members, or run rs.initiate() if it is new.",
+                connectionString, RetryPolicy.ELECTION_TIMEOUT.toSeconds());
+    }
+
+    /** A reply, with the member that holds its cursor if that may be a secondary. */
+    public record ReadReply(Optional<String> host, RawDocument reply) {}
+
+    /** Runs a read on a member that satisfies the operation's read preference. */
+    public ReadReply read(
+            String database, RawDocument command, Map<String, List<RawDocument>> sequences, Operation operation) {
+        ReadPreference preference = ReadPreference.of(operation).orElse(null);
+        if (preference == null || hosts.size() == 1) {
+            return new ReadReply(
+                    Optional.empty(), run(database, command, sequences, RetryPolicy.IDEMPOTENT, operation));
+        }
+        RawDocument request = new RawBuilder(command.size() + 64)
+                .elements(command)
+                .put("$readPreference", preference.raw())
+                .build();
+        Deadline selection = Deadline.in(operation.deadline().clock(), RetryPolicy.ELECTION_TIMEOUT.toMillis());
+        while (true) {
+            if (topology.isStale(operation.deadline().clock())) {
+                topology = ReplicaSetTopology.probe(client, hosts, operation);
+            }
+            for (String member : topology.candidates(preference, rotation.getAndIncrement())) {
+                try {
+                    return new ReadReply(
+                            Optional.of(member), client.run(member, database, request, sequences, operation));
+                } catch (CommandException error) {
+                    if (!RetryPolicy.IDEMPOTENT.allowsRetry(error)) {
+                        throw RetryPolicy.IDEMPOTENT.report(error, name);
+                    }
+                    topology = ReplicaSetTopology.UNKNOWN;
+                }
+            }
+            if (selection.hasPassed()) {
+                throw FAILED_TO_SATISFY_READ_PREFERENCE.because(
+                        "Could not find host matching read preference %s for set %s",
+                        preference.raw().toBson().toJson(), connectionString);
+            }
+            operation.sleep(RETRY_INTERVAL);
+        }
+    }
+
+    /** Returns a client for the one member that holds a cursor. */
+    public ReplicaSetClient only(String member) {
+        return new ReplicaSetClient(client, name + "/" + member);
+    }
+
+    /** Refreshes the member list and the primary from the first member that replies. */
+    public void discover(Operation operation) {
+        for (String member : primaryFirst()) {
+            BsonDocument reply = ReplicaSetTopology.hello(client, member, DISCOVERY_TIMEOUT_MILLIS, operation);
+            List<String> members = reply.getArray("hosts", new BsonArray()).stream()
+                    .map(host -> host.asString().getValue())
+                    .toList();
+            String setName = reply.getString("setName", new BsonString("")).getValue();
+            if (!members.isEmpty() && (name.isEmpty() || name.equals(setName))) {
+                name = setName;
+                hosts = members;
+                primary = reply.getString("primary", new BsonString(members.getFirst()))
+                        .getValue();
+                return;
+            }
+        }
+    }
+
+    private List<String> primaryFirst() {
+        List<String> known = hosts;
+        String first = primary;
+        if (known.indexOf(first) <= 0) {
+            return known;
+        }
+        List<String> order = new ArrayList<>(known);
+        order.remove(first);
+        order.addFirst(first);
+        return order;
+    }
+}

@@ -1,0 +1,142 @@
+package io.ostraka.wire.replicaset;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.time.Clock;
+import io.ostraka.wire.client.ClusterClient;
+import io.ostraka.wire.command.Operation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDateTime;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+
+/** The state of a replica set's readable members at one time, for server selection. */
+record ReplicaSetTopology(List<MemberState> members, long atNanos) {
+    static final ReplicaSetTopology UNKNOWN = new ReplicaSetTopology(List.of(), 0);
+
+    private static final long MAX_AGE_NANOS = 2_000_000_000L;
+    private static final long PROBE_TIMEOUT_MILLIS = 1_000;
+
+    record MemberState(String host, boolean primary, BsonDocument tags, long lastWriteMillis, long pingMillis) {}
+
+    static ReplicaSetTopology probe(ClusterClient client, List<String> hosts, Operation operation) {
+        Clock clock = operation.deadline().clock();
+        List<MemberState> members = new ArrayList<>();
+        for (String host : hosts) {
+            long sent = clock.nanos();
+            BsonDocument reply = hello(client, host, PROBE_TIMEOUT_MILLIS, operation);
+            boolean primary = BsonBoolean.TRUE.equals(reply.get("isWritablePrimary"));
+            if (primary || BsonBoolean.TRUE.equals(reply.get("secondary"))) {
+                long written =
+                        reply.getDocument("lastWrite", new BsonDocument()).get("lastWriteDate")
+                                        instanceof BsonDateTime date
+                                ? date.getValue()
+                                : 0;
+                members.add(new MemberState(
+                        host,
+                        primary,
+                        reply.getDocument("tags", new BsonDocument()),
+                        written,
+                        (clock.nanos() - sent) / 1_000_000));
+            }
+        }
+        return new ReplicaSetTopology(List.copyOf(members), clock.nanos());
+    }
+
+    /** Returns a member's reply to {@code hello}, or an empty document if it is unreachable. */
+    static BsonDocument hello(ClusterClient client, String host, long timeoutMillis, Operation operation) {
+        try {
+            return client.run(
+                            host,
+                            "admin",
+                            new RawBuilder().put("hello", 1).build(),
+                            Operation.ofProcess(
+                                    "hello", "admin", operation.deadline().atMost(timeoutMillis)))
+                    .toBson();
+        } catch (CommandException unreachable) {
+            operation.checkAlive();
+            return new BsonDocument();
+        }
+    }
+
+    boolean isStale(Clock clock) {
+        return members.isEmpty() || clock.nanos() - atNanos >= MAX_AGE_NANOS;
+    }
+
+    BsonArray describe(List<String> hosts) {
+        BsonArray descriptions = new BsonArray();
+        for (String host : hosts) {
+            Optional<MemberState> state = members.stream()
+                    .filter(member -> member.host().equals(host))
+                    .findFirst();
+            boolean primary = state.map(MemberState::primary).orElse(false);
+            BsonDocument description = new BsonDocument("addr", new BsonString(host))
+                    .append("ok", BsonBoolean.valueOf(state.isPresent()))
+                    .append("ismaster", BsonBoolean.valueOf(primary))
+                    .append("hidden", BsonBoolean.FALSE)
+                    .append("secondary", BsonBoolean.valueOf(state.isPresent() && !primary));
+            state.ifPresent(member -> description.append("pingTimeMillis", new BsonInt64(member.pingMillis())));
+            state.filter(member -> !member.tags().isEmpty())
+                    .ifPresent(member -> description.append("tags", member.tags()));
+            descriptions.add(description);
+        }
+        return descriptions;
+    }
+
+    /** Returns the members that satisfy a read preference, best first. */
+    List<String> candidates(ReadPreference read, int turn) {
+        Optional<MemberState> primary =
+                members.stream().filter(MemberState::primary).findFirst();
+        List<MemberState> secondaries = members.stream()
+                .filter(member -> !member.primary())
+                .filter(member -> isFresh(member, primary, read))
+                .toList();
+        List<String> chosen = new ArrayList<>();
+        switch (read.mode()) {
+            case PRIMARY -> primary.ifPresent(member -> chosen.add(member.host()));
+            case PRIMARYPREFERRED -> {
+                primary.ifPresent(member -> chosen.add(member.host()));
+                chosen.addAll(tagged(secondaries, read, turn));
+            }
+            case SECONDARY -> chosen.addAll(tagged(secondaries, read, turn));
+            case SECONDARYPREFERRED -> {
+                chosen.addAll(tagged(secondaries, read, turn));
+                primary.ifPresent(member -> chosen.add(member.host()));
+            }
+            case NEAREST -> {
+                List<MemberState> all = new ArrayList<>(secondaries);
+                primary.ifPresent(all::add);
+                chosen.addAll(tagged(all, read, turn));
+            }
+        }
+        return chosen;
+    }
+
+    private static boolean isFresh(MemberState member, Optional<MemberState> primary, ReadPreference read) {
+        return read.maxStalenessSeconds() < 0
+                || primary.isEmpty()
+                || primary.get().lastWriteMillis() - member.lastWriteMillis() <= read.maxStalenessSeconds() * 1_000;
+    }
+
+    /** Returns the members of the first tag set that matches any, rotated to spread the load. */
+    private static List<String> tagged(List<MemberState> members, ReadPreference read, int turn) {
+        List<BsonDocument> sets = read.tags().isEmpty() ? List.of(new BsonDocument()) : read.tags();
+        for (BsonDocument set : sets) {
+            List<String> hosts = members.stream()
+                    .filter(member -> member.tags().entrySet().containsAll(set.entrySet()))
+                    .map(MemberState::host)
+                    .toList();
+            if (!hosts.isEmpty()) {
+                List<String> turned = new ArrayList<>(hosts);
+                java.util.Collections.rotate(turned, turn);
+                return turned;
+            }
+        }
+        return List.of();
+    }
+}
