@@ -7,11 +7,15 @@ import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonDouble;
+import org.bson.BsonNull;
 import org.bson.BsonValue;
 
 /** Recognizes the differences in aggregation that docs/differences.md describes. */
@@ -32,6 +36,8 @@ final class AggregationDifferences {
     private static final Pattern LENIENT_MESSAGE =
             Pattern.compile("used to partition cannot evaluate|Unrecognized window function, \\$mergeObjects");
     private static final Pattern LONG_MONTH_NAME = Pattern.compile("\"\\d{4}-[A-Za-z]{5,}-\\d");
+    private static final Pattern CURRENT_IN_RANGE =
+            Pattern.compile("\"sortBy\": \\{\"(\\w+)\".*\"range\": \\[[^]]*\"current\"");
     private static final Pattern STATISTICS = operators("stdDev(Pop|Samp)|covariance(Pop|Samp)");
 
     /** Errors of MongoDB for input to which Ostraka gives a meaning. */
@@ -52,9 +58,11 @@ final class AggregationDifferences {
         }
         return switch (difference.kind()) {
             case VALUE -> valueSubject(difference, command);
+            case WRITE -> Optional.of("Lenient aggregation arguments").filter(_ -> lenientMerge(difference, command));
             case ACCEPTED ->
                 Optional.of("Lenient aggregation arguments")
-                        .filter(_ -> LENIENT.containsAll(difference.mongodb().codes())
+                        .filter(_ -> lenientMerge(difference, command)
+                                || LENIENT.containsAll(difference.mongodb().codes())
                                 || LENIENT_MESSAGE
                                         .matcher(difference.mongodb().messages().getFirst())
                                         .find());
@@ -114,6 +122,12 @@ final class AggregationDifferences {
                 && (densifiesFromMonthEnd(command) || mixesNullAndMissingPartitions(difference, command))) {
             return Optional.of("Duplicates in $densify");
         }
+        if (differsOnlyBy(difference, (theirs, _) -> theirs.equals(new BsonDouble(Double.MIN_NORMAL)))) {
+            return Optional.of("Largest percentile");
+        }
+        if (dependsOnOrderOfTies(difference, command)) {
+            return Optional.of("Choice among equal values");
+        }
         if (WRAPPED_KEY.matcher(difference.mongodb().replies().toString()).find()) {
             return Optional.of("MinKey and MaxKey in $group");
         }
@@ -127,6 +141,22 @@ final class AggregationDifferences {
     private static boolean mixesNullAndMissingPartitions(Difference difference, String command) {
         return command.contains("[\"g\"]")
                 && difference.input().data().get("@coll").stream().anyMatch(document -> document.isNull("g"));
+    }
+
+    /** A range that ends at "current" separates documents with equal sort keys, whose order is unspecified. */
+    private static boolean dependsOnOrderOfTies(Difference difference, String command) {
+        Matcher window = CURRENT_IN_RANGE.matcher(command);
+        Set<BsonValue> seen = new TreeSet<>(ValueOrder.ORDER);
+        return window.find()
+                && difference.input().data().get("@coll").stream()
+                        .anyMatch(document -> !seen.add(document.get(window.group(1), BsonNull.VALUE)));
+    }
+
+    /** A variable of {@code let} without a value, or {@code on: "_id"} under a collation. */
+    private static boolean lenientMerge(Difference difference, String command) {
+        List<Integer> codes = difference.mongodb().codes();
+        return (codes.equals(List.of(17276)) && command.contains("\"let\": {\"p\""))
+                || (codes.equals(List.of(51183)) && command.contains("\"on\": \"_id\""));
     }
 
     private static boolean drifted(BsonValue theirs, BsonValue ours) {

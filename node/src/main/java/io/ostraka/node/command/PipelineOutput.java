@@ -129,7 +129,9 @@ final class PipelineOutput {
     private static RawDocument words(String command, Namespace target, boolean bypass) {
         return new RawBuilder()
                 .put(command, target.collection())
-                .put("ordered", true)
+
+                // Updates may depend on each other; an insert that fails does not stop the rest of its batch.
+                .put("ordered", command.equals("update"))
                 .put("bypassDocumentValidation", bypass)
                 .build();
     }

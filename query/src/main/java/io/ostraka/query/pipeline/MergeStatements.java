@@ -7,12 +7,16 @@ import static io.ostraka.core.error.ErrorCode.location;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.value.Values;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
@@ -29,6 +33,7 @@ import org.bson.types.ObjectId;
 public final class MergeStatements {
     private final Stage.Merge merge;
     private final List<FieldPath> on;
+    private final List<String> onNames;
     private final RunContext context;
     private final Supplier<ObjectId> ids;
 
@@ -39,6 +44,7 @@ public final class MergeStatements {
     public MergeStatements(Stage.Merge merge, List<FieldPath> on, RunContext context, Supplier<ObjectId> ids) {
         this.merge = merge;
         this.on = List.copyOf(on);
+        this.onNames = on.stream().map(FieldPath::first).toList();
         this.context = context;
         this.ids = ids;
     }
@@ -101,7 +107,9 @@ public final class MergeStatements {
         }
         statement.put("upsert", upsert);
         if (merge.matched() != Stage.Merge.Matched.REPLACE) {
-            statement.openDocument("c").put("new", document);
+            statement
+                    .openDocument("c")
+                    .put("new", merge.matched() == Stage.Merge.Matched.PIPELINE ? document : inUpdateOrder(document));
             Scope scope = new Scope(document, context);
             merge.let().forEach((name, value) -> statement.put(name, Evaluator.evaluate(value, scope)));
             statement.close();
@@ -115,5 +123,19 @@ public final class MergeStatements {
     private static BsonArray merged() {
         BsonArray both = new BsonArray(List.of(new BsonString("$$ROOT"), new BsonString("$$new")));
         return new BsonArray(List.of(new BsonDocument("$replaceWith", new BsonDocument("$mergeObjects", both))));
+    }
+
+    /** Orders fields as an upsert with {@code $set} creates them: those of {@code on} first, then the rest by name. */
+    private RawDocument inUpdateOrder(RawDocument document) {
+        List<Map.Entry<String, RawCursor>> fields = new ArrayList<>();
+        for (RawCursor field = document.cursor(); field.next(); ) {
+            fields.add(Map.entry(field.name(), field.copy()));
+        }
+        fields.sort(Map.Entry.comparingByKey(Comparator.comparing((String name) -> !name.equals("_id"))
+                .thenComparing(name -> !onNames.contains(name))
+                .thenComparing(ValueOrder::compareText)));
+        RawBuilder ordered = new RawBuilder(document.size());
+        fields.forEach(field -> ordered.element(field.getValue()));
+        return ordered.build();
     }
 }

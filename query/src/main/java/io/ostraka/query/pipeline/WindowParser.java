@@ -91,7 +91,10 @@ final class WindowParser {
         BsonDocument spec = value.isDocument() ? value.asDocument().clone() : new BsonDocument();
         BsonValue window = spec.remove("window");
         if (spec.size() != 1) {
-            throw FAILED_TO_PARSE.because("Expected exactly one window function in the output field '%s'", name);
+            boolean ranks =
+                    spec.containsKey("$rank") || spec.containsKey("$denseRank") || spec.containsKey("$documentNumber");
+            throw (ranks ? RANK_WITH_WINDOW : FAILED_TO_PARSE)
+                    .because("Expected exactly one window function in the output field '%s'", name);
         }
         String operator = spec.getFirstKey();
         return new Stage.WindowFields.Output(

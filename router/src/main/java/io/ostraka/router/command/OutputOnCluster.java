@@ -183,13 +183,15 @@ final class OutputOnCluster {
         Fields fields = new Fields("insert", target.database(), body, Map.of("documents", documents));
         InsertStatements statements = new InsertStatements(InsertRequest.parse(fields), services.ids());
         Operation part = part("insert", target.database(), body, operation);
-        check(new BatchWriter(services, target, statements, true, false, part).run());
+        check(new BatchWriter(services, target, statements, false, false, part).run());
     }
 
     private static RawBuilder words(String command, Namespace target, boolean bypass) {
         return new RawBuilder()
                 .put(command, target.collection())
-                .put("ordered", true)
+
+                // Updates may depend on each other; an insert that fails does not stop the rest of its batch.
+                .put("ordered", command.equals("update"))
                 .put("bypassDocumentValidation", bypass);
     }
 
