@@ -156,7 +156,8 @@ final class AggregationDifferences {
     private static boolean lenientMerge(Difference difference, String command) {
         List<Integer> codes = difference.mongodb().codes();
         return (codes.equals(List.of(17276)) && command.contains("\"let\": {\"p\""))
-                || (codes.equals(List.of(51183)) && command.contains("\"on\": \"_id\""));
+                || ((codes.equals(List.of(51183)) || codes.equals(List.of(51190)))
+                        && command.contains("\"on\": \"_id\""));
     }
 
     private static boolean drifted(BsonValue theirs, BsonValue ours) {

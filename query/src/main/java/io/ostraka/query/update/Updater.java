@@ -65,14 +65,15 @@ public final class Updater {
         RawDocument after = switch (update) {
             case Update.Replacement(var replacement) -> replace(document, replacement);
             case Update.Operators operators -> change(document, operators, false);
-            case Update.Stages(var stages) -> Pipeline.applyToOne(stages, document, context.run());
+            case Update.Stages(var stages) ->
+                idFirst(withId(Pipeline.applyToOne(stages, document, context.run()), document.get("_id")));
         };
         // As in MongoDB, a replacement is a no-op only if it is identical as sent, including _id.
         if (document.equals(update instanceof Update.Replacement(var replacement) ? replacement : after)) {
             return Optional.empty();
         }
         if (update instanceof Update.Stages) {
-            after = idFirst(withId(after, document.get("_id")));
+
             checkIdType(after.find("_id"));
         }
         refuseOtherId(document, after);

@@ -201,7 +201,9 @@ final class OutputOnCluster {
         if (errors != null) {
             RawCursor first = errors.document().cursor();
             if (first.next()) {
-                throw CommandException.fromReply(first.document().toBson());
+                BsonDocument error = first.document().toBson();
+                error.remove("index");
+                throw CommandException.fromReply(error);
             }
         }
     }

@@ -2,6 +2,7 @@ package io.ostraka.wire.request;
 
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.IDL_FAILED_TO_PARSE;
+import static io.ostraka.core.error.ErrorCode.STAGE_NOT_SINGLE_FIELD;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -25,6 +26,15 @@ public sealed interface Modification {
             throw IDL_FAILED_TO_PARSE.because("BSON field 'update.updates.%s' is missing but a required field", name);
         }
         if (value.isArray()) {
+            for (RawCursor stage = value.document().cursor(); stage.next(); ) {
+                if (stage.isDocument()) {
+                    RawCursor field = stage.document().cursor();
+                    if (!field.next() || field.next()) {
+                        throw STAGE_NOT_SINGLE_FIELD.because(
+                                "A pipeline stage specification object must contain exactly one field.");
+                    }
+                }
+            }
             return new Pipeline(value.document());
         }
         if (!value.isDocument()) {
