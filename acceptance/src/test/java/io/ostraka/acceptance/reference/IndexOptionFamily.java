@@ -46,7 +46,7 @@ final class IndexOptionFamily implements Family {
                         () -> random.word(
                                 "unique:true unique:false sparse:true sparse:false sparse:1 background:true background:false hidden:true v:2 expireAfterSeconds:5 expireAfterSeconds:7.0"
                                         + " expireAfterSeconds:'x' partialFilterExpression:{b:1} partialFilterExpression:{b:{$eq:1}} partialFilterExpression:{b:{$ne:1}}"
-                                        + " collation:{locale:'fr'} collation:{locale:'simple'} collation:{} wildcardProjection:{a:1} weights:{a:2}  bits:26 '2dsphereIndexVersion':3 nope:1")));
+                                        + " collation:{locale:'fr'} collation:{locale:'simple'} collation:{} wildcardProjection:{a:1} weights:{a:2} bits:26 '2dsphereIndexVersion':3 nope:1")));
     }
 
     @Override
