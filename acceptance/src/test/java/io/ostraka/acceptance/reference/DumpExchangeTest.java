@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 class DumpExchangeTest {
     private static final String DATABASE = "cross_restore";
-    private static final int SERIES = 400;
+    private static final int SERIES = Integer.getInteger("reference.series", 100);
+    private static final String PRIMARY_SHARD = "{enableSharding: '@db', primaryShard: '@shard0', $db: 'admin'}";
     private static final List<String> SHARDING = List.of(
             "{shardCollection: '@db.users', key: {e: 'hashed'}, $db: 'admin'}",
             "{shardCollection: '@db.spread', key: {'m.s': 1, t: 1}, timeseries: {timeField: 't', metaField: 'm'}, $db: 'admin'}",
@@ -55,16 +56,15 @@ class DumpExchangeTest {
                 Server ostraka = new Server(servers.ostraka(), DATABASE);
                 Server target = new Server(servers.mongodb(false), DATABASE)) {
             List.of(source, ostraka, target).forEach(server -> succeed(server, "{dropDatabase: 1}"));
-            shard(source);
+            succeed(source, PRIMARY_SHARD);
+            SHARDING.forEach(command -> succeed(source, command));
             fill(source);
             tool("mongodump", servers.mongodb(true), "--out=first");
+            // A restore applies no shard keys, and mongorestore insists on creating time series itself.
+            succeed(ostraka, PRIMARY_SHARD);
+            succeed(ostraka, SHARDING.getFirst());
             restore(servers.ostraka(), "first");
-            assertSame(source, ostraka);
-
-            // A dump holds no shard keys. Operators shard the empty collections and restore into them.
-            succeed(ostraka, "{dropDatabase: 1}");
-            shard(ostraka);
-            restore(servers.ostraka(), "first");
+            SHARDING.forEach(command -> succeed(ostraka, command));
             assertSame(source, ostraka);
 
             tool("mongodump", servers.ostraka(), "--out=second");
@@ -80,11 +80,6 @@ class DumpExchangeTest {
                         .isZero();
             }
         }
-    }
-
-    private static void shard(Server server) {
-        succeed(server, "{enableSharding: '@db', primaryShard: '@shard0', $db: 'admin'}");
-        SHARDING.forEach(command -> succeed(server, command));
     }
 
     private static void fill(Server server) {

@@ -76,6 +76,10 @@ final class IndexOptionFamily implements Family {
         boolean hidden = difference.kind() == Difference.Kind.ACCEPTED
                 && difference.mongodb().codes().equals(List.of(85))
                 && difference.commandText().contains("hidden");
+        if (difference.kind() == Difference.Kind.ACCEPTED
+                && difference.mongodb().messages().toString().contains("not valid for an _id index")) {
+            return Optional.of("Options on the _id index");
+        }
         if (hidden) {
             return Optional.of("Creating a hidden index again");
         }

@@ -97,7 +97,10 @@ final class Measurements {
                         random.maybe(50, "n: null, r: /a/i,"),
                         random.maybe(70, "o: {p: [" + random.maybe(80, "{q: MinKey}") + "]}"));
             case 18 -> Draw.document("{v: %s}", Documents.number(random)).get("v");
-            default -> Draw.document("{v: %s}", Documents.value(random, 2)).get("v");
+            // MongoDB's validate objects to an MD5 value that is not 16 bytes long.
+            default ->
+                Draw.document("{v: %s}", Documents.value(random, 2).replace("BinData(5", "BinData(0"))
+                        .get("v");
         };
     }
 }

@@ -136,8 +136,8 @@ public final class FilterBounds {
                 yield all.isEmpty() ? new Bounds(Intervals.NONE, true) : bounds;
             }
             case ValueTest.Not(var all) -> not(all);
+            case ValueTest.TypeIs(var types) -> new Bounds(TypeRange.ofScalars(types), false);
             case ValueTest.Exists _,
-                    ValueTest.TypeIs _,
                     ValueTest.Size _,
                     ValueTest.BitTest _,
                     ValueTest.GeoWithin _,

@@ -1,6 +1,8 @@
 package io.ostraka.query.filter;
 
 import io.ostraka.core.bson.ValueOrder;
+import java.util.List;
+import java.util.Set;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
@@ -36,5 +38,28 @@ final class TypeRange {
             case 50 -> new Interval(new BsonRegularExpression(""), true, Interval.ALL.high(), false);
             default -> Interval.ALL;
         };
+    }
+
+    /** Returns the values of these BSON types, or all values unless each type is indexed as itself. */
+    static Intervals ofScalars(Set<Integer> types) {
+        List<Interval> ranges = types.stream()
+                .map(BsonType::findByValue)
+                .map(type -> switch (type) {
+                    case DOUBLE,
+                            INT32,
+                            INT64,
+                            DECIMAL128,
+                            STRING,
+                            SYMBOL,
+                            BINARY,
+                            OBJECT_ID,
+                            BOOLEAN,
+                            DATE_TIME,
+                            TIMESTAMP,
+                            REGULAR_EXPRESSION -> of(type);
+                    case null, default -> Interval.ALL;
+                })
+                .toList();
+        return ranges.isEmpty() ? Intervals.ALL : Intervals.union(ranges);
     }
 }

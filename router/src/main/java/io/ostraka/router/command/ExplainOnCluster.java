@@ -184,21 +184,44 @@ final class ExplainOnCluster implements Command<ExplainRequest> {
             case "distinct" -> {
                 DistinctRequest distinct = DistinctRequest.parse(fields);
                 return whole(
-                        distinct.database(), distinct.collection(), distinct.query(), ExplainReply.Kind.READ, command);
+                        distinct.database(),
+                        distinct.collection(),
+                        FilterParser.parse(distinct.query()),
+                        distinct.collation(),
+                        ExplainReply.Kind.READ,
+                        command);
             }
             case "update" -> {
                 UpdateRequest update = UpdateRequest.parse(fields);
                 RawDocument filter = update.statements().getFirst().filter();
-                return whole(update.database(), update.collection(), filter, ExplainReply.Kind.WRITE, command);
+                return whole(
+                        update.database(),
+                        update.collection(),
+                        FilterParser.parse(filter.toBson(), Variables.of(update.let(), context)),
+                        update.statements().getFirst().collation(),
+                        ExplainReply.Kind.WRITE,
+                        command);
             }
             case "delete" -> {
                 DeleteRequest delete = DeleteRequest.parse(fields);
                 RawDocument filter = delete.statements().getFirst().filter();
-                return whole(delete.database(), delete.collection(), filter, ExplainReply.Kind.WRITE, command);
+                return whole(
+                        delete.database(),
+                        delete.collection(),
+                        FilterParser.parse(filter.toBson(), Variables.of(delete.let(), context)),
+                        delete.statements().getFirst().collation(),
+                        ExplainReply.Kind.WRITE,
+                        command);
             }
             case "findAndModify", "findandmodify" -> {
                 FindAndModifyRequest modify = FindAndModifyRequest.parse(fields);
-                return whole(modify.database(), modify.collection(), modify.query(), ExplainReply.Kind.WRITE, command);
+                return whole(
+                        modify.database(),
+                        modify.collection(),
+                        FilterParser.parse(modify.query().toBson(), Variables.of(modify.let(), context)),
+                        modify.collation(),
+                        ExplainReply.Kind.WRITE,
+                        command);
             }
             default ->
                 throw COMMAND_NOT_FOUND.because("Explain failed due to unknown command: %s", command.firstName());
@@ -206,10 +229,14 @@ final class ExplainOnCluster implements Command<ExplainRequest> {
     }
 
     private static Explained whole(
-            String database, String collection, RawDocument filter, ExplainReply.Kind kind, RawDocument command) {
+            String database,
+            String collection,
+            Filter filter,
+            Optional<RawDocument> collation,
+            ExplainReply.Kind kind,
+            RawDocument command) {
         RawDocument body = Forward.without(command, Set.of()).build();
-        return new Explained(
-                new Namespace(database, collection), FilterParser.parse(filter), Optional.empty(), kind, body, body);
+        return new Explained(new Namespace(database, collection), filter, collation, kind, body, body);
     }
 
     private RawDocument explain(Explained explained, ExplainRequest request, Routing routing, Operation operation) {

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -39,6 +40,8 @@ public final class Targeter {
     private static final Intervals COLLATABLE =
             Intervals.of(Interval.upTo(new BsonString(""), new BsonBinary(new byte[0])));
 
+    private static final String NOT_SIMPLE = "the collation is not simple, and chunks are divided by the simple one";
+
     private Targeter() {}
 
     /** @param collation the request's; another than the simple one makes strings equal that lie in different chunks */
@@ -48,9 +51,7 @@ public final class Targeter {
         }
         RoutingTable table = routing.table().get();
         Collation rules = routing.collation(collation);
-        IndexBounds bounds = rules.isSimple()
-                ? bounds(table.key(), filter)
-                : collatedBounds(table.key(), FilterFolding.fold(filter, rules));
+        IndexBounds bounds = bounds(table.key(), filter, rules);
         if (bounds.ranges().isEmpty()) {
             // Nothing can match; one shard is asked so that its answer has the right shape.
             return new Target(Set.of(table.shards().iterator().next()), Optional.empty());
@@ -58,17 +59,47 @@ public final class Targeter {
         if (bounds.bounded() == 0) {
             boolean dueToCollation =
                     !rules.isSimple() && bounds(table.key(), filter).bounded() > 0;
-            return everywhere(
-                    table,
-                    dueToCollation
-                            ? "the collation is not simple, and chunks are divided by the simple one"
-                            : lack(table.key(), filter));
+            return everywhere(table, dueToCollation ? NOT_SIMPLE : lack(table.key(), filter));
         }
         Set<ShardId> owners = new TreeSet<>();
-        for (KeyRange range : bounds.ranges()) {
+        if (table.key().size() > 1 && filter instanceof Filter.Or(var branches)) {
+            // Combined bounds would pair one branch's first field with another's second.
+            branches.forEach(branch -> addOwners(table, bounds(table.key(), branch, rules), owners));
+        }
+        if (owners.isEmpty()) {
+            addOwners(table, bounds, owners);
+        }
+        boolean widened = !rules.isSimple()
+                && owners.size() == table.shards().size()
+                && !bounds.fields().getFirst().intersect(COLLATABLE).isNone();
+        return widened ? everywhere(table, NOT_SIMPLE) : new Target(owners, Optional.empty());
+    }
+
+    private static void addOwners(RoutingTable table, IndexBounds bounds, Set<ShardId> owners) {
+        int last = bounds.bounded() - 1;
+        List<KeyRange> ranges = bounds.ranges();
+        if (last >= 0
+                && last + 1 < bounds.fields().size()
+                && !bounds.fields().get(last).isPoints()
+                && !bounds.fields().get(last + 1).isAll()) {
+            // At the inclusive end of a range, the next field narrows the keys as it does after an equality.
+            Intervals values = bounds.fields().get(last);
+            Intervals ends = Intervals.union(values.list().stream()
+                            .flatMap(range -> Stream.of(range.low(), range.high()))
+                            .map(Interval::point)
+                            .toList())
+                    .intersect(values);
+            addOwners(table, bounds.with(last, ends, RANGES_MAX), owners);
+            ranges = bounds.with(last, values.intersect(ends.complement()), RANGES_MAX)
+                    .ranges();
+        }
+        for (KeyRange range : ranges) {
             owners.addAll(table.ownersIn(range.low(), range.high(), false));
         }
-        return new Target(owners, Optional.empty());
+    }
+
+    private static IndexBounds bounds(ShardKey key, Filter filter, Collation collation) {
+        return collation.isSimple() ? bounds(key, filter) : collatedBounds(key, FilterFolding.fold(filter, collation));
     }
 
     /** Where matching documents are placed: what matches null may match a missing field, which is placed by its default. */
@@ -157,14 +188,19 @@ public final class Targeter {
         return Optional.empty();
     }
 
-    /** Keeps the bounds of the fields that the filter restricts to values on which a collation has no effect. */
+    /** Widens the bounds of each field that the filter compares with a value on which the collation has an effect. */
     private static IndexBounds collatedBounds(ShardKey key, Filter folded) {
         IndexBounds bounds = bounds(key, folded);
         for (int i = 0; i < key.size(); i++) {
             Intervals values = FilterBounds.of(folded, FieldPath.of(key.fields().get(i)), true)
                     .intervals();
             if (values.isNone() || !values.intersect(COLLATABLE).isNone()) {
-                bounds = bounds.with(i, Intervals.ALL, RANGES_MAX);
+                bounds = bounds.with(
+                        i,
+                        key.isHashed(i) || values.isNone()
+                                ? Intervals.ALL
+                                : bounds.fields().get(i).union(COLLATABLE),
+                        RANGES_MAX);
             }
         }
         return bounds;
