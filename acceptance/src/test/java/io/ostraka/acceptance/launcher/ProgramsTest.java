@@ -194,7 +194,7 @@ class ProgramsTest {
                                 .getString("replSetName"))
                         .isEqualTo("rs7");
                 assertThat(client.getDatabase("local").runCommand(new Document("collStats", "oplog.rs")))
-                        .containsEntry("maxSize", 24L << 20);
+                        .containsEntry("maxSize", 24 << 20);
                 profiles(client.getDatabase("test"));
             }
             assertThat(process.stop()).isZero();

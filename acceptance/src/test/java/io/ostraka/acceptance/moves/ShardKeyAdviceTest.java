@@ -46,4 +46,24 @@ class ShardKeyAdviceTest {
         assertThat(admin.refusal("{moveRange: 'advice_range.c', min: {k: 30}, max: {k: 20}, toShard: 'shard0'}"))
                 .isEqualTo(2);
     }
+
+    @Test
+    void prefixOfAChunkBoundTargetsOneShard(SharedCluster shared) {
+        Admin admin = new Admin(shared.client());
+        admin.run("{enableSharding: 'advice_prefix', primaryShard: 'shard0'}");
+        admin.run("{shardCollection: 'advice_prefix.c', key: {a: 1, b: 1, c: 1}}");
+        admin.run("{moveRange: 'advice_prefix.c', min: {a: 'm', b: MinKey, c: MinKey}, toShard: 'shard1'}");
+        for (String filter : List.of("{a: 'm'}", "{a: {$gte: 'm'}}", "{a: {$type: 'date'}}")) {
+            Document plan = shared.client()
+                    .getDatabase("advice_prefix")
+                    .getCollection("c")
+                    .find(Document.parse(filter))
+                    .explain()
+                    .getEmbedded(List.of("queryPlanner", "winningPlan"), Document.class);
+            assertThat(plan.getList("shards", Document.class))
+                    .as(filter)
+                    .map(shard -> shard.getString("shardName"))
+                    .containsExactly("shard1");
+        }
+    }
 }

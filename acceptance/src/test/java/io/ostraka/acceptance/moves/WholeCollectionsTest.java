@@ -168,8 +168,8 @@ class WholeCollectionsTest {
         assertThat(admin.refusal(move("config.settings", "shard1"))).isEqualTo(20);
         assertThat(admin.refusal(new Document("moveCollection", "immovable.plain")))
                 .isEqualTo(40414);
-        assertThat(admin.refusal(new Document("unshardCollection", "immovable.plain")))
-                .isEqualTo(118);
+        assertThat(admin.run(new Document("unshardCollection", "immovable.plain")))
+                .containsEntry("ok", 1.0);
         assertThat(admin.refusal(new Document("unshardCollection", "immovable.missing")))
                 .isEqualTo(26);
         for (String abort : List.of("abortMoveCollection", "abortUnshardCollection", "abortReshardCollection")) {

@@ -247,7 +247,7 @@ class DriverTest {
                         List.of(new Document("$collStats", new Document("storageStats", new Document()))))
                 .first();
         assertThat(stats.get("storageStats", Document.class))
-                .containsEntry("count", 100L)
+                .containsEntry("count", 100)
                 .containsEntry("capped", false);
     }
 
@@ -264,7 +264,7 @@ class DriverTest {
             capped.insertOne(new Document("_id", i).append("pad", "x".repeat(200)));
         }
         Document stats = database.runCommand(new Document("collStats", "capped"));
-        assertThat(stats.getLong("size")).isLessThanOrEqualTo(4096);
+        assertThat(stats.getInteger("size")).isLessThanOrEqualTo(4096);
         assertThat(capped.find().first().getInteger("_id")).isGreaterThan(50);
         assertThat(client.listDatabaseNames().into(new ArrayList<>())).contains(database.getName());
         assertThat(database.runCommand(new Document("dbStats", 1))).containsEntry("collections", 2L);

@@ -204,7 +204,7 @@ class MemberCommandsTest {
             int unused = members.primary();
             try (MongoClient client = members.direct(0)) {
                 assertThat(client.getDatabase("local").runCommand(Document.parse("{collStats: 'oplog.rs'}")))
-                        .containsEntry("maxSize", (2001L << 20) / 2);
+                        .containsEntry("maxSize", (2001 << 20) / 2);
                 assertThat(admin(client, "{serverStatus: 1}").get("oplogTruncation", Document.class))
                         .containsEntry("oplogMinRetentionHours", 1.5);
             }

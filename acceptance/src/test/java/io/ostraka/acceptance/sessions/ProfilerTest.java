@@ -192,7 +192,7 @@ class ProfilerTest {
             assertThat(things.find(eq("_id", i)).first()).isNull();
         }
         Document stats = database.runCommand(new Document("collStats", "system.profile"));
-        assertThat(stats).containsEntry("capped", true).containsEntry("maxSize", 8192L);
+        assertThat(stats).containsEntry("capped", true).containsEntry("maxSize", 8192);
         assertThat(((Number) stats.get("size")).intValue()).isLessThanOrEqualTo(8192);
         assertThat(entries().getLast().get("command", Document.class).get("filter"))
                 .isEqualTo(new Document("_id", 99));

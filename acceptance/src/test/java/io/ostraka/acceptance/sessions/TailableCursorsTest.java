@@ -252,6 +252,6 @@ class TailableCursorsTest {
         assertThat(log.find().into(new ArrayList<>())).isEqualTo(expected);
         assertThat(shared.client().getDatabase(name).runCommand(new Document("collStats", "log")))
                 .containsEntry("capped", true)
-                .containsEntry("max", 20L);
+                .containsEntry("max", 20);
     }
 }

@@ -164,7 +164,7 @@ final class StatsCommands {
             reply.append("ns", new BsonString(namespace.toString())).append("indexSizes", indexes);
             for (String name : List.of("capped", "max", "nindexes", "scaleFactor", "maxSize")) {
                 if (first.containsKey(name)) {
-                    reply.append(name, first.get(name));
+                    reply.append(name, name.equals("maxSize") ? new BsonInt64(number(first, name)) : first.get(name));
                 }
             }
             reply.append("avgObjSize", new BsonDouble(average(replies.values(), "count")));
@@ -258,7 +258,9 @@ final class StatsCommands {
         return services.retry().run(namespace, operation, routing -> {
             BsonDocument reply = new BsonDocument();
             ask(namespace, routing, operation).values().forEach(part -> {
-                sum(reply, part, Set.of("size", "numObjects", "millis"));
+                for (String name : List.of("size", "numObjects", "millis")) {
+                    reply.put(name, new BsonInt64(number(reply, name) + number(part, name)));
+                }
                 part.forEach((name, value) -> {
                     if (Set.of("estimate", "maxReached").contains(name)) {
                         reply.put(name, value);

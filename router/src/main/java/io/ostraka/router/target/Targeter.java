@@ -42,6 +42,9 @@ public final class Targeter {
 
     private static final String NOT_SIMPLE = "the collation is not simple, and chunks are divided by the simple one";
 
+    /** Each unrestricted field with explicit bounds doubles the number of key ranges. */
+    private static final int MAX_EXPLICIT_FIELDS = 4;
+
     private Targeter() {}
 
     /** @param collation the request's; another than the simple one makes strings equal that lie in different chunks */
@@ -62,12 +65,14 @@ public final class Targeter {
             return everywhere(table, dueToCollation ? NOT_SIMPLE : lack(table.key(), filter));
         }
         Set<ShardId> owners = new TreeSet<>();
-        if (table.key().size() > 1 && filter instanceof Filter.Or(var branches)) {
+        addOwners(table, bounds, owners);
+        if (owners.size() > 1 && table.key().size() > 1) {
+            Set<ShardId> exact = new TreeSet<>();
             // Combined bounds would pair one branch's first field with another's second.
-            branches.forEach(branch -> addOwners(table, bounds(table.key(), branch, rules), owners));
-        }
-        if (owners.isEmpty()) {
-            addOwners(table, bounds, owners);
+            for (Filter branch : filter instanceof Filter.Or(var branches) ? branches : List.of(filter)) {
+                addOwners(table, fromMinKey(bounds(table.key(), branch, rules)), exact);
+            }
+            owners = exact.isEmpty() ? owners : exact;
         }
         boolean widened = !rules.isSimple()
                 && owners.size() == table.shards().size()
@@ -204,5 +209,22 @@ public final class Targeter {
             }
         }
         return bounds;
+    }
+
+    /**
+     * Gives unrestricted fields an explicit start. The bare prefix {@code {a: 1}} sorts before the chunk bound
+     * {@code {a: 1, b: MinKey}} and would select the preceding chunk too.
+     */
+    private static IndexBounds fromMinKey(IndexBounds bounds) {
+        Intervals min = Intervals.of(Interval.point(Interval.ALL.low()));
+        Intervals everything = new Intervals(
+                List.of(min.list().getFirst(), min.complement().list().getFirst()));
+        IndexBounds explicit = bounds;
+        for (int i = 1; i < Math.min(bounds.fields().size(), MAX_EXPLICIT_FIELDS); i++) {
+            if (bounds.fields().get(i).isAll()) {
+                explicit = explicit.with(i, everything, RANGES_MAX);
+            }
+        }
+        return explicit;
     }
 }
