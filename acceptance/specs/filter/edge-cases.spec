@@ -26,3 +26,11 @@ when { find: "things", sort: { v: "up" } }
 fails Location15974
 when { find: "things", sort: { "v..x": 1 } }
 fails Location15998
+# A sort compares an array at an explicit position whole.
+given things
+  { _id: 1, a: [[0]] }
+  { _id: 2, a: [5] }
+  { _id: 3 }
+  { _id: 4, a: [[]] }
+pipelines
+  [{ $sort: { "a.0": 1 } }, { $project: { _id: 1 } }] -> [{ _id: 4 }, { _id: 3 }, { _id: 2 }, { _id: 1 }]

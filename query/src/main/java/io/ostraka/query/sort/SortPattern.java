@@ -213,7 +213,7 @@ public record SortPattern(List<Part> parts) {
                     path.index(part) < 0 ? null : array.document().find(path.part(part));
             if (positioned != null) {
                 if (part == path.length() - 1) {
-                    offer(positioned);
+                    offer(positioned.isArray() && positioned.document().isEmpty() ? EMPTY_ARRAY : positioned);
                 } else {
                     at(positioned, path, part);
                 }

@@ -270,13 +270,14 @@ public final class Updater {
         }
     }
 
-    private static RawDocument checked(RawDocument document) {
+    private RawDocument checked(RawDocument document) {
         if (document.size() > DOCUMENT_BYTES_MAX) {
             throw UPDATED_TOO_LARGE.because("Resulting document after update is larger than %d", DOCUMENT_BYTES_MAX);
         }
         RawCursor field = document.find("_id");
         checkIdType(field);
-        while (field != null && field.next()) {
+        // Only a replacement can add a second _id; a document stored with two must stay updatable.
+        while (update.isReplacement() && field != null && field.next()) {
             if (field.nameEquals("_id")) {
                 throw ErrorCode.BAD_VALUE.because("can't have multiple _id fields in one document");
             }
