@@ -23,6 +23,7 @@ changes
   { a: [{ x: [5, 0] }] } | { $push: { a: { $each: [{ x: [2] }], $sort: { x: 1 }, $slice: 1 } } } -> { a: [{ x: [2] }] }
   { a: [1] } | { $push: { a: { $each: [2], $slice: -9223372036854775808 } } } -> { a: [1, 2] }
   # Paths.
+  { } | { $set: { "a.10": 1, "a.2": 1, "a.01": 1, "a.0": 1 } } -> { a: { "0": 1, "01": 1, "2": 1, "10": 1 } }
   { a: [{ b: [1] }] } | { $pull: { "a.b": 1 } } -> fails PathNotViable
   { a: 1 } | { $pop: { "a.b": 1 } } -> fails PathNotViable
   { a: [{ b: 1 }] } | { $rename: { "a.b": "z" } } -> fails PathNotViable

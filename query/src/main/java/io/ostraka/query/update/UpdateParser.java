@@ -134,9 +134,9 @@ public final class UpdateParser {
     static int comparePaths(FieldPath one, FieldPath other) {
         int common = Math.min(one.length(), other.length());
         for (int i = 0; i < common; i++) {
-            // Positions sort as one block where "0" would, which keeps the order transitive next to names such as "1a".
+            // Positions from 1 sort as one block at "1", which keeps the order transitive next to names such as "1a".
             int order = ValueOrder.compareText(
-                    one.index(i) < 0 ? one.part(i) : "0", other.index(i) < 0 ? other.part(i) : "0");
+                    one.index(i) <= 0 ? one.part(i) : "1", other.index(i) <= 0 ? other.part(i) : "1");
             order = order != 0 ? order : Integer.compare(one.index(i), other.index(i));
             if (order != 0) {
                 return order;
