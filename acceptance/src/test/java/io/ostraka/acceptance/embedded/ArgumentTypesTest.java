@@ -56,8 +56,7 @@ class ArgumentTypesTest {
                     BsonDocument reply = server.run(command);
                     if (new BsonInt32(1).equals(reply.get("code"))) {
                         errors.putIfAbsent(
-                                command.getFirstKey()
-                                        + reply.getString("errmsg").getValue().replaceAll("unexpected type.*", ""),
+                                line + reply.getString("errmsg").getValue().replaceAll("unexpected type.*", ""),
                                 command.toJson() + reply.getString("errmsg").getValue());
                     }
                 });

@@ -28,7 +28,7 @@ final class TargetingFamily implements Family {
 
     @Override
     public int weight() {
-        return 40;
+        return 20;
     }
 
     @Override

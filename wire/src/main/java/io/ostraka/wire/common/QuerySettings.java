@@ -175,8 +175,8 @@ public record QuerySettings(Map<String, BsonDocument> byHash) {
             throw ErrorCode.IDL_UNKNOWN_FIELD.because(
                     "$querySettings takes {showDebugQueryShape: true or false}, not %s", options);
         }
-        boolean debug =
-                document.getBoolean("showDebugQueryShape", BsonBoolean.FALSE).getValue();
+        boolean debug = new Fields("$querySettings", "admin", RawDocument.of(document), Map.of())
+                .bool("showDebugQueryShape", false);
         return byHash.values().stream()
                 .map(row -> RawDocument.of(debug ? withShape(row) : row))
                 .toList();
