@@ -8,5 +8,6 @@
   <dependencies>
     <dependency><groupId>org.mongodb</groupId><artifactId>bson</artifactId></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>
 </project>

@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.SHUTDOWN_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.TEMPORARILY_UNAVAILABLE;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -70,11 +71,12 @@ public final class LocalGroup implements ReplicaGroup {
         ProposalQueue.Pending pending = new ProposalQueue.Pending(under, proposals, new CompletableFuture<>());
         if (pending.bytes() > limits.proposalBytes()) {
             return refused(BSON_OBJECT_TOO_LARGE.because(
-                    "the write needs %d bytes in the log; the most is %d. Write fewer or smaller documents at once.",
+                    "The write needs %d bytes in the replication log, but the limit is %d. Write fewer or "
+                            + "smaller documents at once.",
                     pending.bytes(), limits.proposalBytes()));
         }
         if (queue.isFull(pending)) {
-            return refused(TEMPORARILY_UNAVAILABLE.because("too many writes wait for the disk; try again"));
+            return refused(TEMPORARILY_UNAVAILABLE.because("Too many writes are waiting for the disk. Retry later."));
         }
         synchronized (this) {
             if (closed || under.isOver() || leadership.get() != under) {
@@ -145,7 +147,7 @@ public final class LocalGroup implements ReplicaGroup {
         try {
             state.apply(entries);
         } catch (RuntimeException | Error e) {
-            LOG.error("storage failed; this member takes no more writes until it is started again", e);
+            LogEvent.log(LOG.atError(), 20_000_019, "Storage failed; this member must be restarted", e);
             failure = e;
             Leadership over = leadership.getAndSet(null);
             fail(batch);

@@ -131,10 +131,11 @@ public final class Router implements AutoCloseable {
                     "replSetStepDown",
                     "replSetFreeze",
                     "replSetSyncFrom")
-            .collect(Collectors.toMap(
-                    name -> name,
-                    _ -> "This is a router: connect to a member of the replica set, as sh.status() and getShardMap name"
-                            + " them, and ask it"));
+            .collect(
+                    Collectors.toMap(
+                            name -> name,
+                            _ ->
+                                    "This is a router. Run the command on a replica set member; sh.status() lists their addresses"));
 
     /** Makes it; nothing is asked of the cluster before a client does. */
     public Router(Parts parts) {

@@ -73,7 +73,7 @@ final class RouterPing implements AutoCloseable {
                     new BsonDocument("_configsvrRouterPing", new BsonString(process.host())).append("row", row);
             BsonDocument reply =
                     config.ask(command, Operation.ofProcess("ping", "admin", Deadline.in(clock, ANSWERS_MILLIS)));
-            LOG.trace("the config servers know this router: {}", reply);
+            LOG.trace("Registered with the config servers: {}", reply);
             boolean unused = registered.complete(null);
             // An idle router must follow membership changes while it can still reach a member it knows.
             Operation discovery = Operation.ofProcess("hello", "admin", Deadline.in(clock, ANSWERS_MILLIS));

@@ -57,7 +57,7 @@ public final class DataFolder implements AutoCloseable {
             return new DataFolder(path, channel, lock, stamp);
         } catch (IOException e) {
             closeQuietly(channel, e);
-            throw new FolderRefused("The folder " + path + " cannot be used: " + e.getMessage(), e);
+            throw new FolderRefused("The directory " + path + " cannot be used: " + e.getMessage(), e);
         } catch (RuntimeException e) {
             closeQuietly(channel, e);
             throw e;
@@ -80,8 +80,8 @@ public final class DataFolder implements AutoCloseable {
             lock = null;
         }
         if (lock == null) {
-            throw new FolderRefused("The folder " + path
-                    + " is in use by another instance. Stop that one first, or choose another folder.");
+            throw new FolderRefused("The directory " + path
+                    + " is in use by another instance. Stop that one first, or choose another directory.");
         }
         return lock;
     }
@@ -99,8 +99,9 @@ public final class DataFolder implements AutoCloseable {
         try (Stream<Path> files = Files.list(path)) {
             if (files.anyMatch(file -> !VOLUME_FILES.contains(file.getFileName().toString())
                     && !file.getFileName().toString().startsWith("ostraka."))) {
-                throw new FolderRefused("The folder " + path
-                        + " holds files of another program, or its ostraka.stamp is missing. Choose an empty folder.");
+                throw new FolderRefused(
+                        "The directory " + path
+                                + " holds files of another program, or its ostraka.stamp is missing. Choose an empty directory.");
             }
         }
         Stamp made = fresh.get();

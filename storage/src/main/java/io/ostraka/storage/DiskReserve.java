@@ -40,7 +40,8 @@ public final class DiskReserve {
         }
         if (free < reserveBytes) {
             throw OUT_OF_DISK_SPACE.because(
-                    "available disk space of %d bytes is less than the required minimum of %d; free some space, reads go on",
+                    "available disk space of %d bytes is less than the required minimum of %d. Free some "
+                            + "space; reads and deletes still work.",
                     free, reserveBytes);
         }
     }

@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -79,7 +80,7 @@ public final class Engine implements AutoCloseable {
         return shuttingDown
                 ? INTERRUPTED_AT_SHUTDOWN.because("interrupted at shutdown")
                 : INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
-                        "this member's data were replaced by the primary's while they were read; try again");
+                        "The read was interrupted because this member was resynced from the primary. Retry the operation.");
     }
 
     ColumnFamilyHandle handle(Family family) {
@@ -197,7 +198,7 @@ public final class Engine implements AutoCloseable {
                 checkpoint.createCheckpoint(folder.toString());
             }
         } catch (RocksDBException e) {
-            throw new StorageFailure("a checkpoint could not be made", e);
+            throw new StorageFailure("Cannot create a checkpoint", e);
         } finally {
             use.readLock().unlock();
         }
@@ -214,7 +215,7 @@ public final class Engine implements AutoCloseable {
                 opened.database().enableFileDeletions();
             }
         } catch (RocksDBException e) {
-            throw new StorageFailure("the deletion of files could not be switched", e);
+            throw new StorageFailure("Cannot enable or disable file deletion", e);
         } finally {
             use.readLock().unlock();
         }
@@ -258,7 +259,7 @@ public final class Engine implements AutoCloseable {
             return opened.database().getLongProperty(handle(family), "rocksdb.estimate-live-data-size")
                     + opened.database().getLongProperty(handle(family), "rocksdb.cur-size-all-mem-tables");
         } catch (RocksDBException e) {
-            throw new StorageFailure("a size could not be read", e);
+            throw new StorageFailure("Cannot read the storage size", e);
         } finally {
             use.readLock().unlock();
         }
@@ -343,7 +344,11 @@ public final class Engine implements AutoCloseable {
                 flush();
             }
         } catch (StorageFailure | CommandException e) {
-            LOG.warn("The flush at shutdown failed; the next start recovers from the journal", e);
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_000_064,
+                    "The flush at shutdown failed; the next start recovers from the journal",
+                    e);
         }
     }
 

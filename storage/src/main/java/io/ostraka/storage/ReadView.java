@@ -86,7 +86,7 @@ public final class ReadView implements AutoCloseable {
         try {
             return database.get(engine.handle(family), options, key, buffer);
         } catch (RocksDBException e) {
-            throw new StorageFailure("a read failed", e);
+            throw new StorageFailure("A storage read failed", e);
         }
     }
 

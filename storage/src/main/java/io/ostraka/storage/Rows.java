@@ -146,7 +146,7 @@ public final class Rows implements AutoCloseable {
             try {
                 iterator.status();
             } catch (RocksDBException e) {
-                throw new StorageFailure("a scan failed", e);
+                throw new StorageFailure("A storage scan failed", e);
             }
         }
         return on;

@@ -51,7 +51,7 @@ public record Stamp(int format, String program, UUID clusterId, UUID memberId, S
         }
         int format = number(folder, lines.get("format"));
         if (format < FIRST_FORMAT || format > FORMAT) {
-            throw new FolderRefused("The folder " + folder + " has data format " + format + ", written by version "
+            throw new FolderRefused("The directory " + folder + " has data format " + format + ", written by version "
                     + lines.getOrDefault("program", "unknown") + "; this program reads formats up to " + FORMAT
                     + ". Start it with the version that wrote it.");
         }
@@ -87,7 +87,8 @@ public record Stamp(int format, String program, UUID clusterId, UUID memberId, S
 
     private static FolderRefused damaged(Path folder, Exception cause) {
         return new FolderRefused(
-                "The stamp of the folder " + folder + ", " + FILE + ", is damaged; restore it from a backup.", cause);
+                "The metadata file of directory " + folder + ", " + FILE + ", is damaged; restore it from a backup.",
+                cause);
     }
 
     private static int number(Path folder, String text) {
@@ -95,7 +96,8 @@ public record Stamp(int format, String program, UUID clusterId, UUID memberId, S
             return Integer.parseInt(text);
         } catch (NumberFormatException e) {
             throw new FolderRefused(
-                    "The stamp of the folder " + folder + " names no format; restore it from a backup.", e);
+                    "The metadata file of directory " + folder + " has no format version; restore it from a backup.",
+                    e);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ostraka.storage;
 
 import io.ostraka.core.file.Directories;
+import io.ostraka.core.log.LogEvent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -66,7 +67,11 @@ final class StoreIntegrity {
         for (Path journal : written) {
             JournalScanner.Result state = JournalScanner.scan(journal);
             if (state == JournalScanner.Result.TORN_TAIL && journal.equals(written.getLast())) {
-                LOG.warn("Discarding the incomplete final record of journal {}", journal);
+                LogEvent.log(
+                        LOG.atWarn(),
+                        20_000_067,
+                        "Discarding the incomplete final record of journal {journal}",
+                        journal);
             } else if (state != JournalScanner.Result.INTACT) {
                 throw damaged(journal, "is corrupt, and starting would discard acknowledged writes");
             }
@@ -101,7 +106,7 @@ final class StoreIntegrity {
             long length = state.equals("closed") ? Files.size(manifest) : 0;
             Files.writeString(directory.resolve(MANIFEST_LENGTH), manifest.getFileName() + " " + length + " " + state);
         } catch (IOException e) {
-            LOG.warn("Cannot record the manifest length in {}", directory, e);
+            LogEvent.log(LOG.atWarn(), 20_000_066, "Cannot record the manifest length in {directory}", directory, e);
         }
     }
 
@@ -109,7 +114,7 @@ final class StoreIntegrity {
         try {
             Files.writeString(directory.resolve(FAILED), "");
         } catch (IOException e) {
-            LOG.warn("Cannot record the storage failure in {}", directory, e);
+            LogEvent.log(LOG.atWarn(), 20_000_065, "Cannot record the storage failure in {directory}", directory, e);
         }
     }
 

@@ -60,7 +60,7 @@ final class Walk implements AutoCloseable {
         try {
             iterator.refresh(snapshot);
         } catch (RocksDBException e) {
-            throw new StorageFailure("a read failed", e);
+            throw new StorageFailure("A storage read failed", e);
         }
     }
 

@@ -80,7 +80,7 @@ class DataFolderTest {
         Files.writeString(folder.resolve("data").resolve("thesis.txt"), "do not touch");
         assertThatThrownBy(() -> open("0.1.0"))
                 .isInstanceOf(FolderRefused.class)
-                .hasMessageContaining("Choose an empty folder");
+                .hasMessageContaining("Choose an empty directory");
         assertThat(folder.resolve("data").resolve("ostraka.stamp")).doesNotExist();
     }
 

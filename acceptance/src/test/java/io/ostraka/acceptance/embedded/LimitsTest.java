@@ -79,7 +79,7 @@ class LimitsTest {
                 assertThatThrownBy(write)
                         .isInstanceOfSatisfying(
                                 MongoException.class,
-                                e -> assertThat(e.getMessage()).contains("disk space", "reads go on"));
+                                e -> assertThat(e.getMessage()).contains("disk space", "reads and deletes still work"));
             }
             assertThatThrownBy(() -> shared.client()
                             .getDatabase("limits")

@@ -151,7 +151,7 @@ class KilledProcessesTest {
             assertThatThrownBy(() -> database.runCommand(Document.parse("{count: 'c', query: {}}")))
                     .isInstanceOfSatisfying(
                             MongoException.class,
-                            e -> assertThat(e.getMessage()).contains("nobody listens"));
+                            e -> assertThat(e.getMessage()).contains("connection refused"));
             assertThat(System.nanoTime() - begun).isLessThan(TimeUnit.SECONDS.toNanos(FAILS_SECONDS));
             List<Document> found = things.find().partial(true).into(new ArrayList<>());
             assertThat(found).isNotEmpty().hasSizeLessThan((int) whole);

@@ -66,7 +66,7 @@ class LatePreparationTest {
                                 .updateOne(FIRST, Updates.set("x", 2))
                                 .getModifiedCount())
                         .isEqualTo(1);
-                assertThat(refused).hasMessageContaining("does not wait for this any more");
+                assertThat(refused).hasMessageContaining("was superseded");
             }
         }
     }
@@ -125,7 +125,7 @@ class LatePreparationTest {
                 String recipient = cluster.members(other).getFirst();
                 String command = receive.toJson(client.getCodecRegistry().get(Document.class));
                 assertThatThrownBy(() -> ask(cluster, recipient, command))
-                        .hasMessageContaining("not the collection the move was planned for");
+                        .hasMessageContaining("recreated after the migration was planned");
                 try (MongoClient direct = ClusterByHand.direct(recipient)) {
                     assertThat(direct.getDatabase("late").listCollectionNames()).isEmpty();
                 }
@@ -207,7 +207,7 @@ class LatePreparationTest {
             String create = "{_shardsvrCreateCollection: 'late.%s', uuid: " + uuid + ", options: {}, indexes: []}";
             assertThat(ask(cluster, shard, create.formatted("one")).find("ok")).isNotNull();
             assertThatThrownBy(() -> ask(cluster, shard, create.formatted("other")))
-                    .hasMessageContaining("it is that of late.one");
+                    .hasMessageContaining("it belongs to late.one");
         }
     }
 

@@ -45,7 +45,7 @@ class ConfigServersAwayTest {
                 assertThat(admin.run("{removeShard: 'going'}").get("state")).isEqualTo("started");
                 Awaiting.await(() -> admin.run("{removeShard: 'going'}")
                         .getString("note")
-                        .matches(".*; the (balancer cannot go on|move away from it waits): .*"));
+                        .matches(".*; (the balancer cannot continue|a migration from this shard is waiting): .*"));
             }
         }
     }

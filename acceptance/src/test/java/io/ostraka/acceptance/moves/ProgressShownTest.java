@@ -123,7 +123,7 @@ class ProgressShownTest {
                     threads);
             Awaiting.await(() -> !running(client, "moveChunk", "given.up").isEmpty());
             CompletableFuture<Void> dropping = CompletableFuture.runAsync(things::drop, threads);
-            assertThat(moving.join()).contains("the collection is being changed");
+            assertThat(moving.join()).contains("a DDL operation is running on the collection");
             session.abortTransaction();
             dropping.join();
         }

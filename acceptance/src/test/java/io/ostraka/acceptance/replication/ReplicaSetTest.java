@@ -74,7 +74,7 @@ class ReplicaSetTest {
                     "{find: 'c'}")) {
                 assertThatThrownBy(() -> client.getDatabase("admin").runCommand(Document.parse(command)))
                         .as(command)
-                        .hasMessageContaining("begin one with rs.initiate()");
+                        .hasMessageContaining("run rs.initiate()");
             }
             client.getDatabase("admin").runCommand(new Document("replSetInitiate", new Document()));
             things(client).insertOne(new Document("_id", 1));
@@ -346,7 +346,7 @@ class ReplicaSetTest {
                                                 "replSetReconfig",
                                                 forced.append("version", forced.getInteger("version") + 1))
                                         .append("force", true)))
-                        .hasMessageContaining("docs/operations/README.md");
+                        .hasMessageContaining("docs/operations/recovery.md");
             }
             members.stop(0);
             members.forgetLog(0);
@@ -483,7 +483,7 @@ class ReplicaSetTest {
                 things(client).insertOne(new Document("_id", 1));
                 Document row = status(client).getList("members", Document.class).get(emptied);
                 assertThat(row.getString("stateStr")).isEqualTo("STARTUP");
-                assertThat(row.getString("lastHeartbeatMessage")).contains("add it again");
+                assertThat(row.getString("lastHeartbeatMessage")).contains("To resync it");
                 // A set made here would be another one under the same name and address.
                 assertThat(initiatedAlone(members, emptied)).isEqualTo(23);
                 Document config = config(client);

@@ -212,7 +212,7 @@ class RetriedWritesTest {
             assertThatThrownBy(() -> client.getDatabase("config")
                             .getCollection("transactions")
                             .deleteMany(new Document()))
-                    .hasMessageContaining("kept by the server");
+                    .hasMessageContaining("the server stores");
         }
     }
 

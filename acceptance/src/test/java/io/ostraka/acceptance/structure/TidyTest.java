@@ -77,7 +77,7 @@ class TidyTest {
         Path page = ROOT.resolve("docs/operations/options.md");
         String should =
                 "# Options of mongod and mongos\n\nGenerated from `server/src/main/resources/io/ostraka/server/options/options.tsv`; "
-                        + "the test `TidyTest` says when it is out of date, and writes the right page to `acceptance/target/options.md`.\n\n"
+                        + "`TidyTest` checks this page and writes the current version to `acceptance/target/options.md`.\n\n"
                         + OptionTable.markdown();
         Files.writeString(Path.of("target/options.md"), should, StandardCharsets.UTF_8);
         assertThat(Files.exists(page) ? Files.readString(page, StandardCharsets.UTF_8) : "")
@@ -102,5 +102,23 @@ class TidyTest {
             }
         }
         assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void logEventsHaveUniqueIds() throws IOException {
+        List<String> ids = new ArrayList<>();
+        for (Path source : sources()) {
+            if (source.toString().contains("/src/main/")) {
+                String text = Files.readString(source, StandardCharsets.UTF_8);
+                assertThat(text.lines())
+                        .as("%s must log through LogEvent", source)
+                        .noneMatch(line -> line.matches(".*LOG\\.(info|warn|error)\\(.*"));
+                java.util.regex.Pattern.compile("LOG\\.at\\w+\\(\\),\\s+([\\d_]+)")
+                        .matcher(text)
+                        .results()
+                        .forEach(id -> ids.add(id.group(1)));
+            }
+        }
+        assertThat(ids).isNotEmpty().doesNotHaveDuplicates();
     }
 }

@@ -49,7 +49,7 @@ public final class BsonCheck {
 
     private static void depth(RawDocument document, int left, int max) {
         if (left == 0) {
-            throw OVERFLOW.because("The document is nested deeper than %d levels; keep a part of it elsewhere", max);
+            throw OVERFLOW.because("Document exceeds the maximum nesting depth of %d levels", max);
         }
         if (document.size() < 5 + LEVEL_BYTES * left) {
             return;
@@ -138,7 +138,7 @@ public final class BsonCheck {
         need(at, 5, end);
         int length = Bytes.getInt(bytes, at);
         if (length < 1 || length > end - at - 4 || bytes[at + 4 + length - 1] != 0) {
-            throw INVALID_BSON.because("BSON string has a wrong length or no closing zero");
+            throw INVALID_BSON.because("BSON string has a wrong length or no null terminator");
         }
         return 4 + length;
     }
@@ -156,7 +156,7 @@ public final class BsonCheck {
                 return i + 1;
             }
         }
-        throw INVALID_BSON.because("BSON name has no closing zero");
+        throw INVALID_BSON.because("BSON name has no null terminator");
     }
 
     private static int fixedSize(byte type) {

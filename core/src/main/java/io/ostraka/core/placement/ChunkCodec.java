@@ -68,7 +68,7 @@ public final class ChunkCodec {
         byte format = in.get();
         if (format != FORMAT) {
             throw PROTOCOL_ERROR.because(
-                    "Chunks came in format %d, this program knows format %d; run the same version everywhere",
+                    "Received chunk metadata in format %d, but this release supports format %d. Upgrade this process.",
                     format, FORMAT);
         }
         ShardId[] names = new ShardId[number(in)];

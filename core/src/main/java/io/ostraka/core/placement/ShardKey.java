@@ -76,7 +76,8 @@ public final class ShardKey {
             for (String part : path) {
                 if (part.isEmpty() || part.startsWith("$")) {
                     throw BAD_VALUE.because(
-                            "Shard key field '%s' is no valid path: parts must not be empty or start with '$'", name);
+                            "Shard key field '%s' is not a valid path: components must not be empty or start with '$'",
+                            name);
                 }
             }
             boolean isHashed = entry.getValue().equals(new BsonString("hashed"));
@@ -153,10 +154,10 @@ public final class ShardKey {
             String name = entry.getKey();
             if (!fields().contains(name)) {
                 throw INVALID_OPTIONS.because(
-                        "The default for '%s' has no use: it is not a field of shard key %s", name, pattern.toJson());
+                        "Cannot set a default for '%s': it is not a field of shard key %s", name, pattern.toJson());
             }
             if (name.equals("_id")) {
-                throw INVALID_OPTIONS.because("The field '_id' takes no default: no document is without it");
+                throw INVALID_OPTIONS.because("Cannot set a default for '_id': every document has this field");
             }
             BsonType type = entry.getValue().getBsonType();
             if (isImpossible(type) || type == BsonType.NULL) {
@@ -177,7 +178,7 @@ public final class ShardKey {
         for (String other : seen) {
             if (name.startsWith(other + ".") || other.startsWith(name + ".")) {
                 throw BAD_VALUE.because(
-                        "Shard key %s: '%s' and '%s' collide, one lies within the other; name only one of them",
+                        "Shard key %s has a path collision between '%s' and '%s'; specify only one of them",
                         pattern.toJson(), other, name);
             }
         }

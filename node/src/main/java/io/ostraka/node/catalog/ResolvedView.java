@@ -100,7 +100,7 @@ public record ResolvedView(Namespace source, List<RawDocument> pipeline, Collati
             for (String name : below) {
                 Namespace namespace = new Namespace(root.database(), name);
                 if (namespace.equals(root)) {
-                    throw GRAPH_CONTAINS_CYCLE.because("View cycle detected: %s shows itself", root);
+                    throw GRAPH_CONTAINS_CYCLE.because("View cycle detected: %s depends on itself", root);
                 }
                 Optional<CollectionEntry> entry = catalog.find(namespace).filter(CollectionEntry::isView);
                 if (entry.isPresent() && seen.add(namespace)) {
@@ -134,7 +134,7 @@ public record ResolvedView(Namespace source, List<RawDocument> pipeline, Collati
         BsonArray stages = new BsonArray();
         pipeline.forEach(stage -> stages.add(stage.toBson()));
         return COMMAND_ON_SHARDED_VIEW_NOT_SUPPORTED_ON_MONGOD
-                .because("%s is a view; the router reads %s", view, source)
+                .because("%s is a view; the router must resolve it to %s", view, source)
                 .with(new BsonDocument(
                         "resolvedView",
                         new BsonDocument("ns", new BsonString(source.toString()))

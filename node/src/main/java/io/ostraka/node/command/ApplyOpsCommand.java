@@ -95,7 +95,7 @@ final class ApplyOpsCommand implements Command<List<RawDocument>> {
                                 .close()
                                 .close(),
                         operation);
-            default -> throw ErrorCode.BAD_VALUE.because("the 'op' of an entry is i, u, d, c or n, not '%s'", kind);
+            default -> throw ErrorCode.BAD_VALUE.because("applyOps: 'op' must be i, u, d, c or n, not '%s'", kind);
         }
     }
 
@@ -160,7 +160,7 @@ final class ApplyOpsCommand implements Command<List<RawDocument>> {
         RawDocument reply = run(commands.get(name), new Fields(name, namespace.database(), body, Map.of()), operation);
         RawCursor errors = reply.find("writeErrors");
         if (errors != null) {
-            throw FAILED_TO_PARSE.because("an entry of %s cannot be applied: %s", namespace, errors.value());
+            throw FAILED_TO_PARSE.because("applyOps cannot apply an entry for %s: %s", namespace, errors.value());
         }
     }
 
@@ -191,7 +191,7 @@ final class ApplyOpsCommand implements Command<List<RawDocument>> {
         }
         Command<?> command = commands.get(name);
         if (command == null || command.needs().kind() != Needs.Kind.WRITE) {
-            throw ErrorCode.BAD_VALUE.because("no entry of an oplog is a command '%s'", name);
+            throw ErrorCode.BAD_VALUE.because("applyOps does not support the command '%s'", name);
         }
         var unused = run(command, fields, operation);
     }

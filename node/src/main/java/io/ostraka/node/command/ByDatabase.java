@@ -62,8 +62,7 @@ record ByDatabase(
             Namespace namespace = new Namespace(LOCAL, fields.ownString());
             if (shown.test(namespace)) {
                 if (needs().kind() != Needs.Kind.READ) {
-                    throw ILLEGAL_OPERATION.because(
-                            "%s shows what this member knows of itself; it can only be read", namespace);
+                    throw ILLEGAL_OPERATION.because("%s is maintained by the server and is read-only", namespace);
                 }
                 return Routed.parse(ungated, fields);
             }

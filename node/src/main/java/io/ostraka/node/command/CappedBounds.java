@@ -39,7 +39,7 @@ final class CappedBounds {
         }
         if (entry.capped().isEmpty()) {
             throw INVALID_OPTIONS.because(
-                    "option only supported on a capped collection: 'cappedSize' and 'cappedMax'; %s is none",
+                    "option only supported on a capped collection: 'cappedSize' and 'cappedMax'; %s is not capped",
                     entry.namespace());
         }
         if (bytes.isPresent() && bytes.getAsLong() <= 0) {

@@ -126,8 +126,8 @@ final class CollModCommand implements Command<CollModRequest> {
         if (entry.isView() ? changesCollection : changesView) {
             throw INVALID_OPTIONS.because(
                     !entry.isView()
-                            ? "option not supported on a collection: 'viewOn' and 'pipeline' are of views"
-                            : "option not supported on a view: name 'viewOn' and 'pipeline' instead");
+                            ? "option not supported on a collection: 'viewOn' and 'pipeline' apply only to views"
+                            : "option not supported on a view: only 'viewOn' and 'pipeline' can be changed");
         }
         if (!entry.isView()) {
             BsonDocument changed = CollectionOptions.validated(
@@ -196,7 +196,8 @@ final class CollModCommand implements Command<CollModRequest> {
 
             if (before.isId() || before.fields().size() > 1) {
                 throw INVALID_OPTIONS.because(
-                        "TTL indexes are single-field indexes on another field than _id, not %s", before.keyPattern());
+                        "TTL indexes must be single-field indexes on a field other than _id, not %s",
+                        before.keyPattern());
             }
 
             after = after.withExpireAfterSeconds(change.expireAfterSeconds());

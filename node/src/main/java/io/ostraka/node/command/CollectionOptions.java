@@ -110,7 +110,7 @@ final class CollectionOptions {
         });
         if (parsed.hasOwnDocuments()) {
             throw ErrorCode.INVALID_NAMESPACE.because(
-                    "a view on %s cannot begin with %s, which brings documents of its own",
+                    "A view on %s cannot start with %s, which does not read from the collection",
                     source, stages.getFirst().firstName());
         }
         BsonArray shown = new BsonArray();

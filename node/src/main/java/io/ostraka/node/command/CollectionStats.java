@@ -137,7 +137,7 @@ final class CollectionStats {
         options.forEach((name, value) -> {
             if (!OPTIONS.contains(name)) {
                 throw IDL_UNKNOWN_FIELD.because(
-                        "BSON field '$collStats.%s' is an unknown field; there are %s",
+                        "BSON field '$collStats.%s' is an unknown field; valid fields are %s",
                         name, String.join(", ", OPTIONS));
             }
             if (!value.isDocument()) {

@@ -136,8 +136,7 @@ final class CreateCommand implements Command<CreateRequest> {
             throw INVALID_OPTIONS.because("the 'size' field is required when 'capped' is true");
         }
         if (!request.capped() && (request.size().isPresent() || request.max().isPresent())) {
-            throw INVALID_OPTIONS.because(
-                    "'size' and 'max' bound a capped collection: add capped: true, or leave them out");
+            throw INVALID_OPTIONS.because("'size' and 'max' require capped: true");
         }
         CappedBounds.checkSize("size", request.size());
         CappedBounds.checkDocuments("max", request.max());

@@ -85,7 +85,8 @@ final class EqualKeys {
                 || ownership.key().hasHashed()
                 || !index.definition().collation().isSimple()) {
             throw INVALID_OPTIONS.because(
-                    "Cannot make the index %s unique: a unique index of a sharded collection begins with the shard key %s",
+                    "Cannot make index %s unique: on a sharded collection, a unique index must start with the"
+                            + " shard key %s",
                     index.name(), ownership.key());
         }
     }

@@ -60,8 +60,8 @@ final class FsyncCommands {
         }
         if (!member.isLeader()) {
             throw NOT_WRITABLE_PRIMARY.because(
-                    "lock the primary: while that is locked nothing is written on any member of the set, and any member's"
-                            + " files can be copied");
+                    "fsyncLock must run on the primary. It blocks writes on the whole replica set, so any "
+                            + "member's files can then be copied.");
         }
         long count = gate.lock(operation, request.timeoutMillis * 1_000_000);
         try {

@@ -54,8 +54,8 @@ final class KindOptions {
         if (expire != null) {
             if (request.timeseries().isEmpty() && request.clusteredIndex().isEmpty()) {
                 throw INVALID_OPTIONS.because(
-                        "'expireAfterSeconds' is only supported on time-series collections or when the 'clusteredIndex'"
-                                + " option is specified; of others make a TTL index");
+                        "'expireAfterSeconds' is only supported on time-series collections or when the "
+                                + "'clusteredIndex' option is specified; otherwise use a TTL index");
             }
             if (!Values.isNumber(expire)) {
                 throw TYPE_MISMATCH.because("expireAfterSeconds must be a number, not %s", Values.typeName(expire));
@@ -105,7 +105,7 @@ final class KindOptions {
         }
         if (words.containsKey("granularity")) {
             throw INVALID_OPTIONS.because(
-                    "'granularity' cannot be given beside 'bucketMaxSpanSeconds' and 'bucketRoundingSeconds'");
+                    "'granularity' cannot be combined with 'bucketMaxSpanSeconds' or 'bucketRoundingSeconds'");
         }
         if (span == null
                 || rounding == null
@@ -143,7 +143,7 @@ final class KindOptions {
         }
         String field = value.asString().getValue();
         if (field.isEmpty() || field.startsWith("$") || field.contains(".")) {
-            throw INVALID_OPTIONS.because("'%s' must be a field at the top of documents, not '%s'", name, field);
+            throw INVALID_OPTIONS.because("'%s' must be a top-level field, not '%s'", name, field);
         }
         return field;
     }

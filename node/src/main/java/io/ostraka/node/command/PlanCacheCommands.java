@@ -84,7 +84,7 @@ final class PlanCacheCommands {
     private static Optional<FindQuery> query(PlanCacheRequest request, CollectionEntry collection) {
         if (request.query().isEmpty()) {
             if (request.sort().isPresent() || request.projection().isPresent()) {
-                throw BAD_VALUE.because("'sort' and 'projection' need a 'query' beside them");
+                throw BAD_VALUE.because("'sort' and 'projection' require 'query'");
             }
             return Optional.empty();
         }

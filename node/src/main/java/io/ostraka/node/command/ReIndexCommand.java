@@ -50,7 +50,7 @@ final class ReIndexCommand implements Command<Namespace> {
                 member.set().config().map(config -> config.members().size()).orElse(1);
         if (members > 1 || operation.options().shardVersion().isPresent()) {
             throw ILLEGAL_OPERATION.because(
-                    "reIndex is only allowed on a set of one member; elsewhere drop an index and make it anew");
+                    "reIndex is only allowed on a single-member replica set. Drop and recreate the index instead.");
         }
         CollectionEntry entry = member.views()
                 .catalog()

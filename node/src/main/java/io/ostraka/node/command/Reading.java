@@ -88,7 +88,7 @@ public final class Reading {
         boolean moved = !now.flatMap(CollectionEntry::ownership).equals(then.flatMap(CollectionEntry::ownership));
         if (moved && operation.options().shardVersion().isPresent()) {
             throw MIGRATION_CONFLICT.because(
-                    "documents of %s have moved since the time of the snapshot; read at a later one", namespace);
+                    "Chunks of %s have migrated since the snapshot's time. Retry with a new snapshot.", namespace);
         }
     }
 
@@ -118,7 +118,8 @@ public final class Reading {
                 && operation.options().shardVersion().isPresent()) {
             // An empty answer would pass for an empty time series, in a dump too.
             throw NAMESPACE_NOT_FOUND.because(
-                    "the time series of %s is not on its database's primary shard: read its measurements by its own name",
+                    "Cannot read buckets of %s: the collection is not on its database's primary shard. Query "
+                            + "the time series collection instead.",
                     namespace);
         }
         if (entry.isEmpty() || !entry.get().isView()) {
@@ -262,7 +263,8 @@ public final class Reading {
                 member.views().progress().reaches(time.getValue()),
                 LONGEST_WAIT_NANOS,
                 () -> EXCEEDED_TIME_LIMIT.because(
-                        "the time the session has seen is not reached here; try again, or without it"));
+                        "Timed out waiting for this member to reach the session's afterClusterTime. Retry, or "
+                                + "read without causal consistency."));
     }
 
     /**
@@ -284,8 +286,8 @@ public final class Reading {
             return member.views()
                     .at(wanted)
                     .orElseThrow(() -> SNAPSHOT_TOO_OLD.because(
-                            "Read timestamp (%d, %d) is older than the oldest available timestamp: states are kept for a"
-                                    + " minute after somebody has read them; begin a new snapshot",
+                            "Read timestamp (%d, %d) is older than the oldest available timestamp. Snapshots are "
+                                    + "retained for one minute; start a new one.",
                             Integer.toUnsignedLong(time.getTime()), Integer.toUnsignedLong(time.getInc())));
         } finally {
             member.views().cuts().unwant(wanted);

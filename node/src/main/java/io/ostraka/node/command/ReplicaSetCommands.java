@@ -154,8 +154,8 @@ final class ReplicaSetCommands {
         String primary = set.primary().orElse("");
         if (!host.equals(primary)) {
             throw ILLEGAL_OPERATION.because(
-                    "members follow their primary, which is %s, and no other member; make %s primary to follow it",
-                    primary.isEmpty() ? "not known now" : primary, host);
+                    "Secondaries always sync from the primary, which is %s. To sync from %s, make it the primary.",
+                    primary.isEmpty() ? "currently unknown" : primary, host);
         }
         return new BsonDocument("syncFromRequested", new BsonString(host))
                 .append("prevSyncTarget", new BsonString(primary));

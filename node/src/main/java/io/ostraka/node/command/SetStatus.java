@@ -36,8 +36,7 @@ final class SetStatus {
         SetConfig config = set.config().orElseThrow(ReplicaSet::notInitialized);
         if (set.state() == MemberState.REMOVED) {
             throw INVALID_REPLICA_SET_CONFIG.because(
-                    "this member was removed from %s; the primary tells about the set, and rs.add() there takes it in again",
-                    set.name());
+                    "This member was removed from %s. Run rs.status() or rs.add() on the primary.", set.name());
         }
         Optional<SetConfig.Member> self = set.self();
         List<CompletableFuture<BsonDocument>> rows = new ArrayList<>();
@@ -131,7 +130,7 @@ final class SetStatus {
                     .append("optime", new BsonDocument("ts", new BsonTimestamp(0)).append("t", new BsonInt64(-1)))
                     .append("optimeDate", new BsonDateTime(0))
                     .append("lastHeartbeat", now)
-                    .append("lastHeartbeatMessage", new BsonString("it did not answer in time"));
+                    .append("lastHeartbeatMessage", new BsonString("The member did not reply in time"));
         }
         BsonDocument told = about.get();
         MemberState state = MemberState.of(told.getInt32("state").getValue());

@@ -136,7 +136,7 @@ final class TransactionCommands {
 
     private static void checkOfCluster(Operation operation, String field) {
         if (!operation.client().ofCluster()) {
-            throw UNAUTHORIZED.because("'%s' is for the processes of a cluster", field);
+            throw UNAUTHORIZED.because("'%s' is reserved for internal cluster use", field);
         }
     }
 }

@@ -7,6 +7,7 @@ import static io.ostraka.core.error.ErrorCode.OBJECT_IS_BUSY;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
@@ -63,7 +64,7 @@ final class UpkeepCommands {
                         (quorum, _) -> checkBuilding(quorum)),
                 SetCommand.admin("replSetAbortPrimaryCatchUp", Needs.Kind.STATELESS, _ -> 1, (_, _) -> {
                     throw ILLEGAL_OPERATION.because(
-                            "there is no catch-up to abort: whoever is elected has all that was acknowledged");
+                            "There is no catch-up to abort: a new primary already has all acknowledged writes");
                 }));
     }
 
@@ -80,14 +81,14 @@ final class UpkeepCommands {
         Operation running = compacting.get();
         if (!request.enable()) {
             if (running != null) {
-                running.kill(ErrorCode.INTERRUPTED.because("autoCompact was switched off"));
+                running.kill(ErrorCode.INTERRUPTED.because("autoCompact was disabled"));
             }
             return new BsonDocument();
         }
         Operation operation =
                 member.internal("autoCompact", Deadline.never(member.settings().clock()));
         if (!compacting.compareAndSet(null, operation)) {
-            throw OBJECT_IS_BUSY.because("autoCompact is at work already; {autoCompact: false} ends it");
+            throw OBJECT_IS_BUSY.because("autoCompact is already running; stop it with {autoCompact: false}");
         }
         Thread.ofPlatform().daemon().name("auto-compact").start(() -> {
             try {
@@ -98,9 +99,9 @@ final class UpkeepCommands {
                                 member.engine(), collection, request.targetMegabytes(), operation);
                     }
                 }
-                LOG.info("autoCompact has freed {} bytes", freed);
+                LogEvent.log(LOG.atInfo(), 20_000_003, "autoCompact has freed {bytes} bytes", freed);
             } catch (CommandException ended) {
-                LOG.info("autoCompact has ended: {}", ended.getMessage());
+                LogEvent.log(LOG.atInfo(), 20_000_002, "autoCompact has ended: {reason}", ended.getMessage());
             } finally {
                 compacting.set(null);
             }

@@ -110,7 +110,7 @@ public final class Validation {
         Totals found = new Totals(all, unowned);
         Totals kept = view.totals(collection);
         if (!found.equals(kept)) {
-            report("the counters say " + kept + ", the records " + found);
+            report("Collection statistics are " + kept + ", but the records total " + found);
         }
     }
 
@@ -124,7 +124,7 @@ public final class Validation {
             }
         }
         if ((keys.multikey() & ~index.multikey()) != 0) {
-            report(index, "record " + id + " has an array the index " + index.name() + " does not know of");
+            report(index, "record " + id + " has an array, but index " + index.name() + " is not marked multikey");
         }
         return keys.keys().size();
     }

@@ -91,7 +91,7 @@ final class WriteConcern {
 
     private static BsonDocument late(RawDocument concern) {
         return error(
-                WRITE_CONCERN_TIMEOUT.because("waiting for replication timed out; the write stands"),
+                WRITE_CONCERN_TIMEOUT.because("waiting for replication timed out; the write was applied"),
                 new BsonDocument("wtimeout", BsonBoolean.TRUE).append("writeConcern", concern.toBson()));
     }
 

@@ -45,7 +45,7 @@ final class WriteReply {
     /** @throws CommandException 72 for statements of many documents in a retryable write: no result stands for them */
     static void refuseNumbered(Operation operation, boolean many, String word) {
         if (many && operation.options().txnNumber().isPresent() && !operation.isInTransaction()) {
-            throw INVALID_OPTIONS.because("Cannot use retryable writes with %s; leave out the txnNumber", word);
+            throw INVALID_OPTIONS.because("Cannot use retryable writes with %s; omit the txnNumber", word);
         }
     }
 

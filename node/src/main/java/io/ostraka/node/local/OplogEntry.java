@@ -68,7 +68,7 @@ final class OplogEntry {
         if (all.size() > BatchReply.MAX_BYTES) {
             // No client would take it. Whoever needs it reads a change stream, which tells one document at a time.
             entry.put("op", "n").put("ns", "").openDocument("o");
-            entry.put("msg", "a proposal of " + rows.size() + " changes is too large to be shown as one document")
+            entry.put("msg", "A write with " + rows.size() + " changes is too large to be shown as one document")
                     .close();
             return;
         }

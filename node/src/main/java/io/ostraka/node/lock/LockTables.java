@@ -43,12 +43,14 @@ public final class LockTables {
     }
 
     static CommandException over() {
-        return INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because("the leadership this write began under is over");
+        return INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
+                "The primary stepped down during the write. Retry the operation.");
     }
 
     static CommandException tooLong() {
         return LOCK_TIMEOUT.because(
-                "another operation has held what this one needs for %d seconds; try again, or end it by killOp",
+                "Timed out after %d seconds waiting for a lock. Retry, or use currentOp and killOp to end"
+                        + " the operation that holds it.",
                 LONGEST_WAIT_NANOS / 1_000_000_000L);
     }
 
@@ -127,8 +129,7 @@ public final class LockTables {
                     boolean isIn = isIn(resource, set, collection, range);
                     if (isIn && set.isPrepared()) {
                         throw PREPARED_TRANSACTION_IN_PROGRESS.because(
-                                "a prepared transaction has changed documents of the range; they can be handed over when"
-                                        + " it is decided");
+                                "Cannot migrate the range until a prepared transaction that modified it commits or aborts");
                     }
                     return isIn;
                 });

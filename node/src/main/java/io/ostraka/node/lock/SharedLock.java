@@ -51,8 +51,7 @@ final class SharedLock {
                                 future,
                                 nanosAtMost,
                                 () -> LOCK_TIMEOUT.because(
-                                        "Unable to acquire the collection's lock within %d ms: another"
-                                                + " operation creates, drops or changes it",
+                                        "Unable to acquire the collection lock within %d ms: a DDL operation holds it",
                                         nanosAtMost / 1_000_000))));
     }
 

@@ -60,7 +60,7 @@ public final class FolderSpill implements SpillSpace {
 
     private static CommandException full() {
         return OUT_OF_DISK_SPACE.because(
-                "the temporary files of queries have reached their bound of %d bytes: sort or group less at once",
+                "Temporary query files have reached the limit of %d bytes. Sort or group less data at once.",
                 SpillFolder.BYTES_MAX);
     }
 

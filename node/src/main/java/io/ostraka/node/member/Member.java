@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHAN
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.Applier;
 import io.ostraka.node.apply.RowCounters;
@@ -168,8 +169,8 @@ public final class Member implements AutoCloseable {
     /** An operation of the server that ends with a leadership. */
     public Operation during(Leadership leadership) {
         Operation operation = internal("background", Deadline.never(settings.clock()));
-        leadership.whenOver(() ->
-                operation.kill(INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because("this member is not primary any more")));
+        leadership.whenOver(() -> operation.kill(INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
+                "The operation was interrupted because the primary stepped down")));
         return operation;
     }
 
@@ -183,7 +184,12 @@ public final class Member implements AutoCloseable {
             try {
                 set.changes().followAgain(untilOver);
             } catch (CommandException e) {
-                LOG.info("the members of {} are not as configured yet: {}", settings.setName(), e.getMessage());
+                LogEvent.log(
+                        LOG.atInfo(),
+                        20_000_004,
+                        "Reconfiguration of replica set {replicaSet} is incomplete: {reason}",
+                        settings.setName(),
+                        e.getMessage());
             }
             try {
                 untilOver.sleep(Duration.ofNanos(FOLLOWS_AGAIN_NANOS));

@@ -56,8 +56,7 @@ public final class StoredConcerns implements DefaultConcerns {
      */
     public BsonDocument change(ConcernDefaults wanted, Operation operation) {
         if (member.settings().guard().isOfShard()) {
-            throw ILLEGAL_OPERATION.because(
-                    "the default concerns of a cluster are set through a router, not on a shard");
+            throw ILLEGAL_OPERATION.because("setDefaultRWConcern must be run through a router, not on a shard");
         }
         BsonDocument stored = member.transact(List.of(SETTINGS), List.of(), operation, evaluation -> {
             ConcernDefaults before = evaluation

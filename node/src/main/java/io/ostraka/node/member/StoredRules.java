@@ -63,7 +63,7 @@ public final class StoredRules implements QueryRules {
      */
     public ClusterRules change(UnaryOperator<ClusterRules> how, Operation operation) {
         if (member.settings().guard().isOfShard()) {
-            throw ILLEGAL_OPERATION.because("what holds for a whole cluster is set through a router, not on a shard");
+            throw ILLEGAL_OPERATION.because("Cluster-wide settings must be changed through a router, not on a shard");
         }
         ClusterRules changed = member.transact(List.of(SETTINGS), List.of(), operation, evaluation -> {
             ClusterRules after = how.apply(evaluation

@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.NOT_SECONDARY;
 import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
@@ -60,7 +61,8 @@ public final class HandOver {
             if (set.group().leadership().isPresent()) {
                 raft.get().freeze(0);
                 throw EXCEEDED_TIME_LIMIT.because(
-                        "nobody took over: %s", failed.getCause().getMessage());
+                        "Step-down failed because no secondary took over: %s",
+                        failed.getCause().getMessage());
             }
         } catch (CommandException late) {
             raft.get().freeze(0);
@@ -80,7 +82,7 @@ public final class HandOver {
                 stepDown(HEIR_MILLIS, ReplicaSet.ASKS_MILLIS, false, operation);
             }
         } catch (CommandException alone) {
-            LOG.info("stops as primary: {}", alone.getMessage());
+            LogEvent.log(LOG.atInfo(), 20_000_005, "Shutting down without a new primary: {reason}", alone.getMessage());
         }
     }
 

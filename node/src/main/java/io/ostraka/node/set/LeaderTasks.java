@@ -1,5 +1,6 @@
 package io.ostraka.node.set;
 
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Bell;
 import io.ostraka.core.time.Clock;
 import io.ostraka.replication.Leadership;
@@ -109,7 +110,11 @@ public final class LeaderTasks implements AutoCloseable {
                 try {
                     begin(slot, now.get());
                 } catch (RuntimeException failed) {
-                    LOG.warn("a task of the primary could not begin and is tried again", failed);
+                    LogEvent.log(
+                            LOG.atWarn(),
+                            20_000_008,
+                            "A background task of the primary failed to start and will be retried",
+                            failed);
                     done = false;
                 }
             }
@@ -126,7 +131,7 @@ public final class LeaderTasks implements AutoCloseable {
         try {
             slot.running.close();
         } catch (Exception failed) {
-            LOG.warn("a task of the primary did not end well", failed);
+            LogEvent.log(LOG.atWarn(), 20_000_007, "A background task of the primary failed to stop cleanly", failed);
         }
         slot.running = null;
         slot.under = null;
@@ -146,7 +151,8 @@ public final class LeaderTasks implements AutoCloseable {
                     return;
                 } catch (RuntimeException e) {
                     if (!leadership.isOver()) {
-                        LOG.warn("Background task {} failed and will restart", name, e);
+                        LogEvent.log(
+                                LOG.atWarn(), 20_000_006, "Background task {name} failed and will restart", name, e);
                         clock.pause(AGAIN_NANOS);
                     }
                 } catch (Error e) {

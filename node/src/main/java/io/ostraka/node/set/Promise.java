@@ -34,9 +34,9 @@ final class Promise {
         check(maker);
         if (countedNanos.isPresent() && clock.nanos() - countedNanos.getAsLong() < HOLDS_NANOS) {
             throw ALREADY_INITIALIZED.because(
-                    "a replica set counts on a member at this address, and the folder here is empty: a set made here would"
-                            + " be a second one under its name. Remove the member there and add it again (rs.remove, rs.add):"
-                            + " then it is filled.");
+                    "Cannot initiate: an existing replica set has a member at this address, but the data "
+                            + "directory is empty. To resync it, run rs.remove() and rs.add() on that replica set's "
+                            + "primary.");
         }
         to = maker;
         untilNanos = clock.nanos() + HOLDS_NANOS;
@@ -46,7 +46,8 @@ final class Promise {
     synchronized void check(UUID maker) {
         if (to != null && !to.equals(maker) && untilNanos - clock.nanos() > 0) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                    "another member is making a set of this one at the moment; look at rs.status() in some seconds");
+                    "Another member is initiating a replica set that includes this member. Check rs.status() "
+                            + "in a few seconds.");
         }
     }
 

@@ -49,7 +49,7 @@ import org.bson.BsonTimestamp;
 public final class ReplicaSet {
     /** For whoever meets a member that waits to be told its set. */
     public static final String HOW_TO_BEGIN =
-            "this member is in no replica set yet; begin one with rs.initiate(), or add it with rs.add() on a set's primary";
+            "this member is not in a replica set yet; run rs.initiate(), or rs.add() on an existing primary";
 
     static final Namespace CONFIG = Catalog.SET_CONFIG;
     static final long LOOK_AGAIN_NANOS = 50_000_000;
@@ -100,8 +100,8 @@ public final class ReplicaSet {
     public static ReplicaSet open(Parts parts) {
         Optional<String> name = known(parts.views()).map(known -> known.config().name());
         if (name.isPresent() && !name.get().equals(parts.name())) {
-            throw new FolderRefused("The folder " + parts.folder() + " is that of a member of the replica set "
-                    + name.get() + ". Start it with --replSet " + name.get() + ".");
+            throw new FolderRefused("The directory " + parts.folder() + " belongs to replica set " + name.get()
+                    + ". Start it with --replSet " + name.get() + ".");
         }
         MemberCalls calls = new MemberCalls(parts.opening().client(), parts.clock());
         Optional<UUID> incarnation = RaftFolder.group(parts.folder());
@@ -314,7 +314,7 @@ public final class ReplicaSet {
         RaftGroup raft = raft().orElse(null);
         if (raft == null) {
             changes.countedByASet();
-            throw NOT_YET_INITIALIZED.because("this member is in no replica set of several");
+            throw NOT_YET_INITIALIZED.because("This member is not part of a multi-member replica set");
         }
         return raft.answer(request);
     }
@@ -375,8 +375,8 @@ public final class ReplicaSet {
                 .orElse(true);
         return same
                 ? ""
-                : "this is another data folder than the one that was added, as when it was emptied; remove the member from"
-                        + " the set and add it again to have it filled";
+                : "The member's data directory was emptied or replaced. To resync it, remove the member "
+                        + "from the replica set and add it again.";
     }
 
     String addressOf(SetConfig.Member member) {
@@ -462,8 +462,10 @@ public final class ReplicaSet {
         }
         return primary()
                 .map(host -> NOT_WRITABLE_PRIMARY.because(
-                        "not primary: %s is, and clients that connect with replicaSet=%s find it", host, name()))
+                        "not primary: the primary is %s. Connect with replicaSet=%s to find it automatically.",
+                        host, name()))
                 .orElseGet(() -> NOT_WRITABLE_PRIMARY.because(
-                        "not primary: %s has none now, and elects one when most of its members run", name()));
+                        "not primary: replica set %s has no primary. An election needs a majority of its members.",
+                        name()));
     }
 }

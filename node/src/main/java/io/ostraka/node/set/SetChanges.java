@@ -12,6 +12,7 @@ import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
 import io.ostraka.storage.Engine;
@@ -92,8 +93,11 @@ public final class SetChanges {
             store(new KnownSet(made, wanted.ids()), operation);
             set.format()
                     .tryUpgrade(operation)
-                    .ifPresent(
-                            host -> LOG.warn("Using data format 1: {} is unreachable or runs an older release", host));
+                    .ifPresent(host -> LogEvent.log(
+                            LOG.atWarn(),
+                            20_000_011,
+                            "Using data format 1: {host} is unreachable or runs an older release",
+                            host));
             follow(operation);
         });
     }
@@ -168,7 +172,7 @@ public final class SetChanges {
             promise.give(maker);
         } else {
             throw ALREADY_INITIALIZED.because(
-                    "this member of %s is in a set already", set.parts().name());
+                    "This member of %s is already initialized", set.parts().name());
         }
     }
 
@@ -185,7 +189,7 @@ public final class SetChanges {
         }
         if (given && config.setId().isPresent()) {
             throw INVALID_REPLICA_SET_CONFIG.because(
-                    "a new set gets an id of its own: leave settings.replicaSetId out of its configuration");
+                    "Omit settings.replicaSetId from replSetInitiate; it is generated automatically");
         }
     }
 
@@ -222,7 +226,7 @@ public final class SetChanges {
         }
         if (!about.getString("set").getValue().equals(set.parts().name())) {
             throw INVALID_REPLICA_SET_CONFIG.because(
-                    "%s is of the set %s, not %s",
+                    "%s belongs to replica set %s, not %s",
                     member.host(),
                     about.getString("set").getValue(),
                     set.parts().name());
@@ -234,7 +238,8 @@ public final class SetChanges {
                 .isPresent();
         if (!ours && !about.getBoolean("free").getValue()) {
             throw CANNOT_INITIALIZE_NODE_WITH_DATA.because(
-                    "'%s' has data already, or is in a set. Start it with an empty folder and --replSet %s.",
+                    "'%s' has data already or belongs to a replica set. Start it with an empty data directory"
+                            + " and --replSet %s.",
                     member.host(), set.parts().name());
         }
         return id;
@@ -250,8 +255,8 @@ public final class SetChanges {
             if (set.group().leadership().isEmpty()) {
                 throw NOT_WRITABLE_PRIMARY.because(
                         force
-                                ? "only a primary changes its set, also with force. Where most of the members are lost for"
-                                        + " good, docs/operations/README.md tells how to begin anew from one copy."
+                                ? "replSetReconfig requires a primary, even with force. If a majority is permanently lost, "
+                                        + "see docs/operations/recovery.md."
                                 : "New config can only be accepted by the primary");
             }
             SetConfig present = set.config().orElseThrow(ReplicaSet::notInitialized);
@@ -268,8 +273,8 @@ public final class SetChanges {
         KnownSet next = identify(wanted, before, operation);
         if (next.member(set.parts().self()).isEmpty()) {
             throw NODE_NOT_FOUND.because(
-                    "No host described in new configuration with replica set name %s maps to this node. To remove"
-                            + " the primary let it step down first (rs.stepDown()), and remove it on the next one.",
+                    "No host described in new configuration with replica set name %s maps to this node. To "
+                            + "remove the primary, run rs.stepDown() first, then remove it on the new primary.",
                     set.parts().name());
         }
         if (set.group().isAlone() && wanted.members().size() > 1) {
@@ -300,8 +305,7 @@ public final class SetChanges {
     private static void check(SetConfig present, SetConfig wanted, boolean force) {
         if (!wanted.name().equals(present.name())) {
             throw NEW_REPLICA_SET_CONFIGURATION_INCOMPATIBLE.because(
-                    "a set keeps its name: it is %s, and the new configuration's _id is %s",
-                    present.name(), wanted.name());
+                    "Cannot change the replica set name from %s to %s", present.name(), wanted.name());
         }
         if (wanted.version() <= present.version()) {
             throw NEW_REPLICA_SET_CONFIGURATION_INCOMPATIBLE.because(
@@ -310,7 +314,7 @@ public final class SetChanges {
         }
         if (wanted.setId().isPresent() && !wanted.setId().equals(present.setId())) {
             throw NEW_REPLICA_SET_CONFIGURATION_INCOMPATIBLE.because(
-                    "settings.replicaSetId tells this set from others and cannot change, from %s to %s; leave it out to keep it",
+                    "settings.replicaSetId cannot change from %s to %s; omit it to keep the current value",
                     present.setId().map(ObjectId::toHexString).orElse("none"),
                     wanted.setId().get().toHexString());
         }
@@ -372,7 +376,7 @@ public final class SetChanges {
             if (!(set.group().current() instanceof NoGroup)
                     || !name.equals(set.parts().name())) {
                 throw ALREADY_INITIALIZED.because(
-                        "this member of %s is in a set already, or of another name than %s",
+                        "This member of %s cannot join %s: it is already initialized, or the names differ",
                         set.parts().name(), name);
             }
             promise.check(leader);
@@ -555,13 +559,13 @@ public final class SetChanges {
             if (refused) {
                 throw failed;
             }
-            throw notYet(member.host() + " could not take part: " + failed.getMessage());
+            throw notYet(member.host() + " could not join: " + failed.getMessage());
         }
     }
 
     private static CommandException notYet(String why) {
         return OPERATION_FAILED.because(
-                "the members could not be changed: %s. The configuration is stored, and the primary goes on trying.",
+                "Reconfiguration is incomplete: %s. The configuration is stored, and the primary will keep retrying.",
                 why);
     }
 
@@ -596,8 +600,11 @@ public final class SetChanges {
                 .with(config.version() + 1, set.term())
                 .withSetId(newSetId()); // other members of the old one may be there
         store(new KnownSet(anew, Map.of(alone.id(), set.parts().self())), operation);
-        LOG.warn(
-                "the log of replica set {} is not here: this member begins anew as a set of one, with the data it has",
+        LogEvent.log(
+                LOG.atWarn(),
+                20_000_010,
+                "The Raft log of replica set {replicaSet} is missing. Restarting as a single-member replica set "
+                        + "with the existing data.",
                 config.name());
     }
 
@@ -606,8 +613,10 @@ public final class SetChanges {
             evaluation.put(ReplicaSet.CONFIG, next.toBson());
             return null;
         });
-        LOG.info(
-                "replica set {} has configuration {}",
+        LogEvent.log(
+                LOG.atInfo(),
+                20_000_009,
+                "Replica set {replicaSet} has configuration version {version}",
                 set.parts().name(),
                 next.config().version());
     }
@@ -652,7 +661,8 @@ public final class SetChanges {
     /** Waits a while for a change that is under way, such as a step of {@link #followAgain}. */
     void change(Runnable change) {
         if (!lock()) {
-            throw CONFLICTING_OPERATION_IN_PROGRESS.because("the replica set is being changed already; try again");
+            throw CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "A replica set reconfiguration is already in progress. Retry when it finishes.");
         }
         try {
             change.run();

@@ -165,7 +165,7 @@ public record SetConfig(String name, int version, long term, List<Member> member
         checkFields(document, "ReplSetConfig", FIELDS);
         String name = string(document, "_id");
         if (name.isEmpty()) {
-            throw invalid("the configuration needs the set's name as _id");
+            throw invalid("_id must be the replica set name");
         }
         double version = number(document, "version", 1);
         if (version < 1 || version > Integer.MAX_VALUE) {
@@ -194,7 +194,7 @@ public record SetConfig(String name, int version, long term, List<Member> member
         checkFields(document, "MemberConfig", MEMBER_FIELDS);
         double id = number(document, "_id", -1);
         if (id < 0 || id > 255 || id != Math.rint(id)) {
-            throw invalid("a member's _id must be a whole number of 0 to 255");
+            throw invalid("a member's _id must be an integer of 0 to 255");
         }
         String host = host(string(document, "host"));
         if (truth(document, "arbiterOnly")) {
@@ -241,11 +241,11 @@ public record SetConfig(String name, int version, long term, List<Member> member
             }
         }
         if (members.size() > MAX_MEMBERS) {
-            throw invalid("a set has at most " + MAX_MEMBERS + " members");
+            throw invalid("a replica set can have at most " + MAX_MEMBERS + " members");
         }
         long voters = members.stream().filter(Member::votes).count();
         if (voters < 1 || voters > MAX_VOTERS) {
-            throw invalid("a set has 1 to " + MAX_VOTERS + " voting members, found " + voters);
+            throw invalid("a replica set must have 1 to " + MAX_VOTERS + " voting members, found " + voters);
         }
         if (members.stream().noneMatch(Member::isElectable)) {
             throw invalid("at least one member must be electable, with priority above 0");

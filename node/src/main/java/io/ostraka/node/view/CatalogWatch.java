@@ -48,7 +48,8 @@ public final class CatalogWatch {
                 progress.catalogChangeAfter(noted),
                 LONGEST_NANOS - (now - since),
                 () -> EXCEEDED_TIME_LIMIT.because(
-                        "what the operation needs has been between two shards for %d seconds; try again, and see whether the config servers run",
+                        "Timed out after %d seconds waiting for the critical section of a migration or DDL "
+                                + "operation. Check the config servers and retry.",
                         LONGEST_NANOS / 1_000_000_000L));
     }
 }

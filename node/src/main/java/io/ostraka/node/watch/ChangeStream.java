@@ -75,8 +75,8 @@ public final class ChangeStream implements OpenCursor {
                     && !start.shard().equals(request.shard().orElse(""));
             if (foreign) {
                 throw INVALID_RESUME_TOKEN.because(
-                        "Bad resume token: it is of shard '%s' in a stream of a whole cluster; resume that through a"
-                                + " router, or begin with startAtOperationTime",
+                        "Bad resume token: it is from shard '%s' of a sharded cluster. Resume through a router, "
+                                + "or use startAtOperationTime.",
                         start.shard());
             }
             ChangeStream stream = new ChangeStream(views, request, rest, start);

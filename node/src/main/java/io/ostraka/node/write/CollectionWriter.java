@@ -85,7 +85,7 @@ public final class CollectionWriter {
             definition.uuid().flatMap(parts.views().catalog()::find).ifPresent(other -> {
                 // It was renamed since its UUID was read: two of one UUID would be taken for each other.
                 throw COLLECTION_UUID_MISMATCH.because(
-                        "Collection UUID does not match that specified: it is that of %s", other.namespace());
+                        "Collection UUID does not match that specified: it belongs to %s", other.namespace());
             });
             addCreate(parts, term, namespace, definition, changes);
             return true;
@@ -118,7 +118,7 @@ public final class CollectionWriter {
     private static void checkUuid(CollectionEntry existing, Definition wanted) {
         if (wanted.uuid().isPresent() && !wanted.uuid().get().equals(existing.uuid())) {
             throw COLLECTION_UUID_MISMATCH.because(
-                    "Collection UUID does not match that specified: %s exists with another one", existing.namespace());
+                    "Collection UUID does not match that specified: %s has a different UUID", existing.namespace());
         }
     }
 

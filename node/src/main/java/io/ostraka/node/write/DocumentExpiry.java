@@ -1,6 +1,7 @@
 package io.ostraka.node.write;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
@@ -108,7 +109,12 @@ public final class DocumentExpiry implements Runnable {
                     .modified();
         } catch (CommandException notNow) {
             operation.checkAlive();
-            LOG.info("documents of {} do not expire now: {}", collection.namespace(), notNow.getMessage());
+            LogEvent.log(
+                    LOG.atInfo(),
+                    20_000_012,
+                    "TTL deletion on {namespace} failed and will be retried: {reason}",
+                    collection.namespace(),
+                    notNow.getMessage());
             return 0;
         }
     }

@@ -327,15 +327,18 @@ final class EditGroup {
             return true;
         }
         if (many) {
-            throw INVALID_OPTIONS.because("Multi-update operations are not allowed when updating the shard key field."
-                    + " Change it by an update of one document each");
+            throw INVALID_OPTIONS.because(
+                    "Multi-update operations are not allowed when updating the shard key field. Update one "
+                            + "document at a time.");
         }
         return switch (Placement.of(now, collection, keyAfter)) {
             case OWNED -> true;
             case BLOCKED -> false;
             case UNOWNED ->
                 throw WOULD_CHANGE_OWNING_SHARD
-                        .because("the update changes the shard key to one that another shard owns")
+                        .because(
+                                "The new shard key value belongs to another shard, which is not supported. Insert the new"
+                                        + " document and delete the old one.")
                         .with(new BsonDocument("preImage", before.toBson())
                                 .append("postImage", after.get().toBson())
                                 .append("shouldUpsert", BsonBoolean.FALSE));

@@ -174,7 +174,8 @@ public final class HeldSession implements AutoCloseable {
         }
         if (locks.leadership() != lock.leadership()) {
             // The session was locked among the locks of another leadership, and may be somebody else's by now.
-            throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because("the leadership this write began under is over");
+            throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
+                    "The primary stepped down during the write. Retry the operation.");
         }
         Optional<Stored> storedBefore = stored;
         SessionRecord before = record;

@@ -1,5 +1,6 @@
 package io.ostraka.node.write;
 
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -36,7 +37,12 @@ final class IndexRebuilder {
                 outdated -> outdated.rebuilding(parts.terms().current().nextIdent()),
                 operation));
         forEachOutdated((namespace, index) -> {
-            LOG.warn("Rebuilding index {} of {} for a new ICU or Lucene version", index.name(), namespace);
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_000_013,
+                    "Rebuilding index {index} of {namespace} for a new ICU or Lucene version",
+                    index.name(),
+                    namespace);
             writer.build(namespace, index.ident(), operation);
             replace(
                     namespace,

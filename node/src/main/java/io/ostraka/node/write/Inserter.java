@@ -134,7 +134,7 @@ public final class Inserter {
         private static void checkMayMake(Namespace namespace) {
             if (OutCollection.isOne(namespace)) {
                 throw NAMESPACE_NOT_FOUND.because(
-                        "%s, which an $out was writing, is gone, as the primary has changed; run the pipeline again",
+                        "The temporary $out collection %s was dropped after a failover. Run the pipeline again.",
                         namespace);
             }
         }

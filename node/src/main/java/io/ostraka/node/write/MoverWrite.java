@@ -113,7 +113,8 @@ public final class MoverWrite {
             this.target = view.catalog()
                     .find(into.namespace())
                     .filter(found -> found.uuid().equals(into.uuid()))
-                    .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("'%s' was dropped meanwhile", into.namespace()));
+                    .orElseThrow(() ->
+                            NAMESPACE_NOT_FOUND.because("'%s' was dropped during the operation", into.namespace()));
             this.range = into.range();
         }
 

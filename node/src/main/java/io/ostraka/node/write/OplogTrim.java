@@ -2,6 +2,7 @@ package io.ostraka.node.write;
 
 import io.ostraka.core.check.Check;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.OplogReader;
@@ -88,7 +89,11 @@ public final class OplogTrim implements Runnable {
                     trim();
                 } catch (CommandException e) {
                     operation.checkAlive();
-                    LOG.warn("Truncating the oplog failed and will be retried: {}", e.getMessage());
+                    LogEvent.log(
+                            LOG.atWarn(),
+                            20_000_015,
+                            "Truncating the oplog failed and will be retried: {reason}",
+                            e.getMessage());
                 }
             }
         } catch (CommandException over) {
@@ -134,6 +139,6 @@ public final class OplogTrim implements Runnable {
         ChangeList changes = parts.changes();
         changes.truncateOplog(upTo, proposals, bytes);
         parts.proposer().propose(locks, changes, operation);
-        LOG.info("the oplog was cut by {} bytes", bytes);
+        LogEvent.log(LOG.atInfo(), 20_000_014, "Truncated the oplog by {bytes} bytes", bytes);
     }
 }

@@ -1,6 +1,7 @@
 package io.ostraka.node.write;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.query.pipeline.OutCollection;
 import io.ostraka.wire.command.Operation;
@@ -29,11 +30,16 @@ public final class OutCleanUp {
             for (CollectionEntry entry : parts.views().catalog().all()) {
                 boolean left = OutCollection.isOne(entry.namespace()) && entry.ident() <= term.firstIdent();
                 if (left && parts.collections().drop(entry.namespace(), operation)) {
-                    LOG.info("dropped {}, which an $out has left", entry.namespace());
+                    LogEvent.log(
+                            LOG.atInfo(),
+                            20_000_017,
+                            "Dropped abandoned $out collection {namespace}",
+                            entry.namespace());
                 }
             }
         } catch (CommandException notNow) {
-            LOG.info("what $out has left stays for now: {}", notNow.getMessage());
+            LogEvent.log(
+                    LOG.atInfo(), 20_000_016, "Cannot drop abandoned $out collections: {reason}", notNow.getMessage());
         }
     }
 }

@@ -100,9 +100,11 @@ public final class PreparedReads {
             if (PreparedRows.undecided(now, record.lsid(), record.number()).isPresent()) {
                 return Optional.empty();
             }
-            return Optional.of(PreparedRows.decision(now, record)
-                    .orElseThrow(() -> SNAPSHOT_TOO_OLD.because(
-                            "what became of a transaction at the time of the snapshot is forgotten; begin a new one")));
+            return Optional.of(
+                    PreparedRows.decision(now, record)
+                            .orElseThrow(
+                                    () -> SNAPSHOT_TOO_OLD.because(
+                                            "The outcome of a transaction in this snapshot is no longer available. Start a new snapshot.")));
         }
     }
 
@@ -116,7 +118,7 @@ public final class PreparedReads {
             }
             if (waited >= LONGEST_WAIT_NANOS) {
                 throw EXCEEDED_TIME_LIMIT.because(
-                        "a transaction of several shards that this read must know of is not decided yet; try again");
+                        "The read timed out waiting for a prepared transaction to commit or abort. Retry the read.");
             }
             operation.sleep(Duration.ofNanos(pause));
             waited += pause;

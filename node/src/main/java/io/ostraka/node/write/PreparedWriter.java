@@ -57,7 +57,7 @@ final class PreparedWriter {
         });
         if (leaves) {
             throw WRITE_CONFLICT.because(
-                    "a document of the transaction is being handed over to another shard; begin the transaction anew");
+                    "A document in the transaction is being migrated to another shard. Retry the transaction.");
         }
     }
 
@@ -70,7 +70,7 @@ final class PreparedWriter {
 
     private static PreparedRecord record(View view, PreparedLocks.Held held) {
         return PreparedRows.undecided(view, held.lsid(), held.number())
-                .orElseThrow(() -> NO_SUCH_TRANSACTION.because("the transaction is decided"));
+                .orElseThrow(() -> NO_SUCH_TRANSACTION.because("The transaction has already committed or aborted"));
     }
 
     /**

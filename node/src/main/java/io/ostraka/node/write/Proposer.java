@@ -144,7 +144,7 @@ public final class Proposer {
             }
             case Fate.Void _ ->
                 throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
-                        "the leadership ended before the write was decided; it did not happen");
+                        "The primary stepped down before the write committed. The write was not applied.");
         }
     }
 
@@ -164,7 +164,7 @@ public final class Proposer {
         while (!operation.waitFor(fate, AFTER_LEADERSHIP_NANOS)) {
             if (over) {
                 throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
-                        "this member is not primary any more, and whether the write happened is not known yet");
+                        "The primary stepped down, and the outcome of the write is unknown");
             }
             over = locks.leadership().isOver();
         }

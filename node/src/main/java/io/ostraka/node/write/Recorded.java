@@ -31,7 +31,7 @@ public record Recorded(HeldSession session, IntUnaryOperator numbers, Function<E
     public static void checkKind(RawDocument answer, String field) {
         if (answer.find(field) == null) {
             throw INCOMPLETE_TRANSACTION_HISTORY.because(
-                    "the number of this statement was a command's of another kind; give each write a txnNumber of its own");
+                    "This txnNumber was already used for a different command. Use a new txnNumber for each write.");
         }
     }
 

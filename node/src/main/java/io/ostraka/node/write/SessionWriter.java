@@ -46,7 +46,7 @@ public final class SessionWriter {
     /** @throws io.ostraka.core.error.CommandException 115 or 73 if the collection is kept by the server alone */
     public static void checkOpen(Namespace namespace) {
         if (Profiles.isOne(namespace)) {
-            throw INVALID_NAMESPACE.because("cannot write to '%s': the profiler does", namespace);
+            throw INVALID_NAMESPACE.because("cannot write to '%s': only the profiler writes to it", namespace);
         }
         if (namespace.equals(Catalog.SET_CONFIG)) {
             throw COMMAND_NOT_SUPPORTED.because(
@@ -54,12 +54,12 @@ public final class SessionWriter {
         }
         if (PreparedRows.ALL.contains(namespace)) {
             throw COMMAND_NOT_SUPPORTED.because(
-                    "%s holds transactions that several shards commit together, and is kept by the server", namespace);
+                    "Cannot write to %s: the server stores prepared transactions there", namespace);
         }
         if (namespace.equals(TRANSACTIONS) || namespace.equals(PARTS)) {
             throw COMMAND_NOT_SUPPORTED.because(
-                    "%s holds the results of retryable writes and is kept by the server; records go by themselves when "
-                            + "their session has been unused for long",
+                    "Cannot write to %s: the server stores retryable write results there and expires them "
+                            + "with their sessions",
                     namespace);
         }
     }
@@ -134,7 +134,7 @@ public final class SessionWriter {
             }
             if (record.committed()) {
                 throw INCOMPLETE_TRANSACTION_HISTORY.because(
-                        "txnNumber %d of this session is that of a transaction, which has been committed", number);
+                        "txnNumber %d of this session belongs to a transaction that has been committed", number);
             }
             parts.transactions().overtaken(lsid, number);
             held = true;

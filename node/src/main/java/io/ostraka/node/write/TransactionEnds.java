@@ -100,8 +100,8 @@ public final class TransactionEnds {
             Optional<PreparedLocks.Held> held = held(term, operation);
             if (held.isPresent()) {
                 BsonTimestamp decided = time.orElseThrow(() -> INVALID_OPTIONS.because(
-                        "commitTransaction command must have its 'commitTimestamp' field set when committing a prepared"
-                                + " transaction: the shard that coordinates it decides"));
+                        "commitTransaction command must have its 'commitTimestamp' field set when committing a "
+                                + "prepared transaction"));
                 ChangeList changes = writer.committing(term, held.get(), decided);
                 handedOn = true;
                 decide(term, held.get(), true, changes, session, operation);
@@ -175,7 +175,7 @@ public final class TransactionEnds {
             if (held.isPresent()) {
                 if (!decided) {
                     throw PREPARED_TRANSACTION_IN_PROGRESS.because(
-                            "the transaction is prepared: the shard that coordinates it decides what becomes of it");
+                            "The transaction is prepared; only its coordinator can commit or abort it");
                 }
                 ChangeList changes = writer.aborting(term, held.get());
                 handedOn = true;

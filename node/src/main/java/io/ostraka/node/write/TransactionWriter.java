@@ -111,8 +111,8 @@ final class TransactionWriter {
 
     private static CommandException conflict(CollectionEntry collection) {
         return WRITE_CONFLICT.because(
-                "Write conflict during a transaction: a document or key of %s was changed by another operation; begin"
-                        + " the transaction anew",
+                "Write conflict during a transaction: a document or key of %s was changed by another "
+                        + "operation. Retry the transaction.",
                 collection.namespace());
     }
 
@@ -157,8 +157,8 @@ final class TransactionWriter {
         Optional<CollectionEntry> now = parts.views().catalog().byIdent(collection.ident());
         if (now.isEmpty() || !isSame(now.get(), collection)) {
             throw WRITE_CONFLICT.because(
-                    "Write conflict during a transaction: collection %s was dropped, renamed or given other indexes or"
-                            + " options since it began; begin it anew",
+                    "Write conflict during a transaction: collection %s was dropped, renamed or modified "
+                            + "since it began. Retry the transaction.",
                     collection.namespace());
         }
     }
@@ -184,7 +184,7 @@ final class TransactionWriter {
             case UNOWNED -> throw parts.guard().unowned(operation, now);
             case BLOCKED ->
                 throw WRITE_CONFLICT.because(
-                        "a range of %s is being handed over to another shard; begin the transaction anew",
+                        "A range of %s is being migrated to another shard. Retry the transaction.",
                         collection.namespace());
         }
     }
@@ -350,15 +350,17 @@ final class TransactionWriter {
             return;
         }
         if (many) {
-            throw INVALID_OPTIONS.because("Multi-update operations are not allowed when updating the shard key field."
-                    + " Change it by an update of one document each");
+            throw INVALID_OPTIONS.because(
+                    "Multi-update operations are not allowed when updating the shard key field. Update one "
+                            + "document at a time.");
         }
         transaction.locks().concerns(collection.ident(), id, keyAfter.get());
         CollectionEntry now =
                 parts.views().catalog().byIdent(collection.ident()).orElse(collection);
         if (Placement.of(now, collection, keyAfter) == Placement.UNOWNED) {
             throw WOULD_CHANGE_OWNING_SHARD
-                    .because("the update changes the shard key to one that another shard owns")
+                    .because("The new shard key value belongs to another shard, which is not supported. Insert the new"
+                            + " document and delete the old one.")
                     .with(new BsonDocument("preImage", before.toBson())
                             .append("postImage", after.toBson())
                             .append("shouldUpsert", BsonBoolean.FALSE));
@@ -379,7 +381,8 @@ final class TransactionWriter {
         Optional<CollectionEntry> now = parts.views().catalog().find(namespace);
         if (now.isPresent()) {
             throw WRITE_CONFLICT.because(
-                    "Write conflict during a transaction: collection %s was created since it began; begin it anew",
+                    "Write conflict during a transaction: collection %s was created since it began. Retry the"
+                            + " transaction.",
                     namespace);
         }
         parts.checkDdl(operation, namespace, now);

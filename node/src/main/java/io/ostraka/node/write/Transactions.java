@@ -110,8 +110,7 @@ public final class Transactions {
             WriteParts parts, Operation operation, boolean restart, Function<Overlay, View> opening, Supplier<T> body) {
         if (operation.options().writeConcern().isPresent()) {
             throw INVALID_OPTIONS.because(
-                    "writeConcern is not allowed within a multi-statement transaction: give it with"
-                            + " commitTransaction");
+                    "writeConcern is not allowed within a multi-statement transaction; specify it on commitTransaction");
         }
         SessionWriter sessions = new SessionWriter(parts);
         sessions.prepare(operation);
@@ -184,7 +183,8 @@ public final class Transactions {
         }
         last.ifPresent(before -> end(before, false));
         if (open().size() >= OPEN_MAX) {
-            throw RESOURCE_EXHAUSTED.because("%d transactions are open, which is the limit", OPEN_MAX);
+            throw RESOURCE_EXHAUSTED.because(
+                    "Cannot start a transaction: the limit of %d open transactions is reached", OPEN_MAX);
         }
         Transaction transaction = new Transaction(parts, lsid, number, term, opening);
         remember(transaction);
@@ -235,7 +235,7 @@ public final class Transactions {
 
     static RuntimeException none(long number) {
         return NO_SUCH_TRANSACTION.because(
-                "Transaction with { txnNumber: %d } has been aborted, or is not known here; begin it anew", number);
+                "Transaction with { txnNumber: %d } has been aborted or is unknown. Retry the transaction.", number);
     }
 
     /** Asked under the session's lock, so the fate of all that was proposed is known. */
@@ -293,8 +293,7 @@ public final class Transactions {
             checkNotOlder(number, last.number());
             if (last.number() == number && last.state() == Transaction.State.IN_PROGRESS) {
                 throw INCOMPLETE_TRANSACTION_HISTORY.because(
-                        "txnNumber %d of this session is that of a transaction, which is open; use a higher one",
-                        number);
+                        "txnNumber %d of this session belongs to an open transaction; use a higher one", number);
             }
             if (last.number() < number) {
                 end(last, false);
@@ -316,7 +315,7 @@ public final class Transactions {
                 abortUnless(
                         transaction,
                         TRANSACTION_EXCEEDED_LIFETIME_LIMIT_SECONDS.because(
-                                "the transaction has lived for longer than %d seconds (transactionLifetimeLimitSeconds)",
+                                "The transaction exceeded the limit of %d seconds (transactionLifetimeLimitSeconds)",
                                 lifetimeNanos / 1_000_000_000));
             }
         }
@@ -334,7 +333,7 @@ public final class Transactions {
                 abortUnless(
                         transaction,
                         WRITE_CONFLICT.because(
-                                "documents of the transaction are being handed over to another shard; begin it anew"));
+                                "The transaction was aborted by a chunk migration. Retry the transaction."));
             }
         }
     }

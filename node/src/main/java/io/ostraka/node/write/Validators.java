@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.DOCUMENT_VALIDATION_FAILURE;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.DocumentTest;
@@ -158,7 +159,12 @@ public final class Validators {
                         FilterFailure.of(
                                 validator.filter(), document, contexts.get().with(validator.collation())));
         if (is(collection, "validationAction", "warn")) {
-            LOG.warn("a document of {} fails validation and is stored: {}", collection.namespace(), info.toJson());
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_000_018,
+                    "Storing a document in {namespace} that failed validation: {details}",
+                    collection.namespace(),
+                    info.toJson());
             return;
         }
         throw DOCUMENT_VALIDATION_FAILURE.because("Document failed validation").with(new BsonDocument("errInfo", info));

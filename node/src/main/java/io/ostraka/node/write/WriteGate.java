@@ -70,7 +70,7 @@ public final class WriteGate {
                             emptied,
                             nanosAtMost,
                             () -> LOCK_TIMEOUT.because(
-                                    "Fsync lock timed out: writes that began before have not ended; try again")));
+                                    "Fsync lock timed out waiting for running writes. Retry the command.")));
             locked = true;
             return count;
         } finally {

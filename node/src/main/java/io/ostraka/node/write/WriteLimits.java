@@ -22,7 +22,8 @@ final class WriteLimits {
     static void checkTransaction(long bytes) {
         if (bytes > TRANSACTION_BYTES) {
             throw TRANSACTION_TOO_LARGE.because(
-                    "the transaction changes more than %d MB; do it in several", TRANSACTION_BYTES >> 20);
+                    "The transaction modifies more than %d MB. Split it into smaller transactions.",
+                    TRANSACTION_BYTES >> 20);
         }
     }
 }

@@ -117,8 +117,7 @@ final class Nearing extends Operator {
                 .ifPresent(found -> waiting.add(new Waiting(found.distance(), id)));
         if ((waiting.size() + seen.size()) * WAITING_BYTES > context.limits().sortBytesMax()) {
             throw QUERY_EXCEEDED_MEMORY_LIMIT_NO_DISK_USE_ALLOWED.because(
-                    "documents to be sorted by distance exceed the memory limit of %d bytes; bound the distance with"
-                            + " $maxDistance",
+                    "The distance sort exceeded the memory limit of %d bytes. Limit the search with $maxDistance.",
                     context.limits().sortBytesMax());
         }
     }

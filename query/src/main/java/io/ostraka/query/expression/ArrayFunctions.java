@@ -172,7 +172,7 @@ final class ArrayFunctions {
     private static long whole(String name, BsonValue value, ErrorCode noNumber, ErrorCode notWhole) {
         if (!Values.isNumber(value) || !Values.isWhole(value)) {
             throw (Values.isNumber(value) ? notWhole : noNumber)
-                    .because("%s requires a whole number, found: %s", name, Values.show(value));
+                    .because("%s requires an integer, found: %s", name, Values.show(value));
         }
         return Values.toLong(value);
     }

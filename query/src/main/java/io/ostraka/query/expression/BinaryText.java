@@ -99,7 +99,8 @@ final class BinaryText {
         String text = value.asString().getValue();
         String wanted = format(format, value, "binData");
         if (wanted.equals("uuid") != (kind == UUID_KIND)) {
-            throw CONVERSION_FAILURE.because("the format 'uuid' and the subtype 4 go together in $convert");
+            throw CONVERSION_FAILURE.because(
+                    "$convert requires subtype 4 with format 'uuid', and format 'uuid' with subtype 4");
         }
         try {
             return new BsonBinary(

@@ -254,13 +254,13 @@ final class DateFunctions {
         }
         if (calendar && weeks) {
             throw (Values.isMissing(arguments[0]) ? ISO_DATE_PARTS_MIXED : DATE_PARTS_MIXED)
-                    .because("$dateFromParts takes parts of the calendar or of ISO weeks, not both");
+                    .because("$dateFromParts does not allow mixing calendar and ISO week date parts");
         }
     }
 
     private static long wholePart(BsonValue value) {
         if (!Values.isNumber(value) || !Values.isWhole(value)) {
-            throw DATE_PART_NOT_WHOLE.because("$dateFromParts needs whole numbers, found %s", Values.show(value));
+            throw DATE_PART_NOT_WHOLE.because("$dateFromParts needs integers, found %s", Values.show(value));
         }
         return Values.toLong(value);
     }

@@ -253,7 +253,7 @@ public final class Evaluator {
             if (!Values.isNullish(value)) {
                 if (!Values.isNumber(value) || !Values.isWhole(value)) {
                     throw FILTER_LIMIT_INVALID.because(
-                            "$filter: limit must be a whole number, found %s", Values.show(value));
+                            "$filter: limit must be an integer, found %s", Values.show(value));
                 }
                 if (Values.toLong(value) <= 0) {
                     throw FILTER_LIMIT_NOT_POSITIVE.because(

@@ -204,7 +204,7 @@ public final class ExpressionParser {
             throw INVALID_PIPELINE_OPERATOR.because(
                     "Unrecognized expression '%s'%s",
                     name,
-                    name.equals("$function") ? ": server-side JavaScript is not run here; use other expressions" : "");
+                    name.equals("$function") ? ": server-side JavaScript is not supported; use other expressions" : "");
         }
         return fold(new Expression.Call(
                 function, function.names().isEmpty() ? inOrder(function, argument) : byName(function, argument)));

@@ -57,7 +57,8 @@ final class SpecialForms {
         return new Expression.Meta(Metadata.of(argument)
                 .orElseThrow(() -> location(
                         argument.isString() ? 17308 : 17307,
-                        "Unsupported argument to $meta: %s; 'textScore', 'geoNearDistance', 'indexKey', 'recordId', 'sortKey' and 'randVal' are known here",
+                        "Unsupported argument to $meta: %s. Use 'textScore', 'geoNearDistance', 'indexKey', "
+                                + "'recordId', 'sortKey' or 'randVal'.",
                         Values.show(argument))));
     }
 

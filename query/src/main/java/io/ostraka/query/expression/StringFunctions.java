@@ -158,10 +158,11 @@ final class StringFunctions {
     /** A bound of a search, from 0. */
     static long position(String name, BsonValue value) {
         if (!Values.isWholeInt(value)) {
-            throw INDEX_POSITION_NOT_WHOLE.because("%s requires a whole position, found: %s", name, Values.show(value));
+            throw INDEX_POSITION_NOT_WHOLE.because("%s requires an integer index, found: %s", name, Values.show(value));
         }
         if (Values.toLong(value) < 0) {
-            throw INDEX_POSITION_NEGATIVE.because("%s requires a position from 0, found: %s", name, Values.show(value));
+            throw INDEX_POSITION_NEGATIVE.because(
+                    "%s requires a nonnegative index, found: %s", name, Values.show(value));
         }
         return Values.toLong(value);
     }

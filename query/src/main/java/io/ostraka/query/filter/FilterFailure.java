@@ -54,7 +54,7 @@ public final class FilterFailure {
             case Filter.Text text ->
                 named("$text")
                         .append("specifiedAs", new BsonDocument("$text", text.source()))
-                        .append("reason", new BsonString("words did not match"));
+                        .append("reason", new BsonString("text search did not match"));
             case Filter.Schema(var schema, var unused) -> SchemaFailure.of(schema, document);
             case Filter.Expr expr ->
                 named("$expr")
@@ -148,7 +148,7 @@ public final class FilterFailure {
             case ValueTest.GeoWithin _ ->
                 "none of considered geometries was contained within the expression's geometry";
             case ValueTest.GeoIntersects _ -> "none of considered geometries intersected the expression's geometry";
-            case ValueTest.IsNear _ -> "none of considered geometries was at one of the distances";
+            case ValueTest.IsNear _ -> "none of considered geometries was within the distance range";
             case ValueTest.BitTest _ -> "bitwise operator failed to match";
             case ValueTest.ElementMatches _, ValueTest.ElementIs _ -> "array did not satisfy the child predicate";
             case ValueTest.AllOf _ -> "array did not contain all specified values";

@@ -105,7 +105,8 @@ public final class FilterParser {
             if (name.startsWith("$") && !reference) {
                 TopLevel operator = TOP_LEVEL.get(name);
                 if (name.equals("$where")) {
-                    throw BAD_VALUE.because("$where is not allowed: server-side JavaScript is not run here; use $expr");
+                    throw BAD_VALUE.because(
+                            "$where is not allowed: server-side JavaScript is not supported; use $expr");
                 }
                 if (operator == null) {
                     throw BAD_VALUE.because(

@@ -262,7 +262,7 @@ public final class ValueTestParser {
             long mask = Values.toLong(argument);
             if (mask < 0 || !Values.isWhole(argument)) {
                 throw ErrorCode.FAILED_TO_PARSE.because(
-                        "bit mask must be a non-negative whole number, not %s", Values.show(argument));
+                        "bit mask must be a non-negative integer, not %s", Values.show(argument));
             }
             for (int i = 0; i < 64; i++) {
                 if ((mask >>> i & 1) == 1) {
@@ -283,7 +283,7 @@ public final class ValueTestParser {
                         || Values.toLong(position) < 0
                         || Values.toLong(position) > Integer.MAX_VALUE) {
                     throw BAD_VALUE.because(
-                            "bit positions must be whole numbers from 0, not %s", Values.show(position));
+                            "bit positions must be non-negative integers, not %s", Values.show(position));
                 }
                 positions.add((int) Values.toLong(position));
             }

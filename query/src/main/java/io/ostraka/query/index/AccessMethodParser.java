@@ -82,7 +82,7 @@ final class AccessMethodParser {
         }
         boolean planar = fields.stream().skip(1).anyMatch(field -> field.kind() == IndexField.Kind.PLANAR);
         if (planar) {
-            throw ErrorCode.location(16801, "a 2d field must be the first and the only one of its kind");
+            throw ErrorCode.location(16801, "A 2d index must have exactly one 2d field, and it must be first");
         }
     }
 
@@ -175,8 +175,7 @@ final class AccessMethodParser {
         for (IndexField field : fields) {
             if (!field.isWildcard() && meant.mayHaveBelow(field.path())) {
                 throw CANNOT_CREATE_INDEX.because(
-                        "compound wildcard indexes need a wildcardProjection that leaves out their other fields, such"
-                                + " as '%s'",
+                        "compound wildcard indexes need a wildcardProjection that excludes their other fields, such as '%s'",
                         field.path());
             }
         }

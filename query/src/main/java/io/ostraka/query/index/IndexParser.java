@@ -187,7 +187,7 @@ final class IndexParser {
         }
         if (unique && isId(fields) && spec.find("clustered") == null) {
             throw INVALID_INDEX_SPECIFICATION_OPTION.because(
-                    "The field 'unique' is not valid for an _id index specification: it is unique always");
+                    "The field 'unique' is not valid for an _id index specification: it is always unique");
         }
         if (name == null) {
             throw FAILED_TO_PARSE.because("The 'name' field is a required property of an index specification");

@@ -77,7 +77,7 @@ final class AccumulatedParser {
                         "unknown group operator '%s'%s",
                         operator,
                         operator.equals("$accumulator")
-                                ? ": server-side JavaScript is not run here; use other accumulators"
+                                ? ": server-side JavaScript is not supported; use other accumulators"
                                 : ""));
         return accumulated(name, kind, single(kind, document.get(operator)));
     }

@@ -142,8 +142,8 @@ public final class EventPipeline {
             if (field.elementSize() > MAX_EVENT_BYTES - FRAGMENT_BYTES) {
                 throw BSON_OBJECT_TOO_LARGE
                         .because(
-                                "the field '%s' of a change event has %d bytes: it fits into no fragment; leave it out with"
-                                        + " $unset or $project",
+                                "Cannot split the change event: field '%s' has %d bytes, too many for one fragment. "
+                                        + "Remove it with $unset or $project.",
                                 field.name(), field.elementSize())
                         .labelled("NonResumableChangeStreamError");
             }

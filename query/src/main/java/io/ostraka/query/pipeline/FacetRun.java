@@ -40,7 +40,7 @@ final class FacetRun implements StageStreams.Held {
                     if (result.size() > ValueSize.MAX_BYTES) {
                         throw location(
                                 4031700,
-                                "the document of a $facet is larger than %d bytes; unwind or limit what it gathers",
+                                "The $facet result exceeds %d bytes. Limit or project the output of its pipelines.",
                                 ValueSize.MAX_BYTES);
                     }
                 }

@@ -112,17 +112,15 @@ final class ForeignParser {
         Pipeline read = Pipeline.parse(pipeline, outer.with(any));
         read.writer().ifPresent(stage -> {
             throw STAGE_NOT_IN_LOOKUP.because(
-                    "%s is not allowed within the pipeline over another collection",
-                    stage.toBson().getFirstKey());
+                    "%s is not allowed within a sub-pipeline", stage.toBson().getFirstKey());
         });
         boolean brings = !read.stages().isEmpty() && read.stages().getFirst() instanceof Stage.Documents;
         if (!hasFrom && !brings) {
-            throw FAILED_TO_PARSE.because(
-                    "name the other collection, or begin the pipeline with $documents to do without one");
+            throw FAILED_TO_PARSE.because("Specify a collection, or start the sub-pipeline with $documents");
         }
         if (hasFrom && read.hasOwnDocuments()) {
             throw FAILED_TO_PARSE.because(
-                    "%s cannot begin the pipeline over another collection",
+                    "%s cannot start a sub-pipeline on a collection",
                     read.stages().getFirst().toBson().getFirstKey());
         }
     }

@@ -145,7 +145,7 @@ final class GapParser {
                 ? Optional.empty()
                 : Optional.of(DateUnit.of(unitName.asString().getValue()));
         if (unit.isPresent() && !Values.isWhole(step)) {
-            throw location(6586400, "the step of dates must be a whole number");
+            throw location(6586400, "$densify requires an integer step when a unit is specified");
         }
         FieldPath path = ExpressionParser.path(field.asString().getValue());
         return new Stage.Densify(path, paths(options), step, unit, bounds(range.get("bounds"), unit), options);

@@ -122,8 +122,8 @@ final class GraphLookupRun {
         memory.hold(2 * keyBytes);
         if (keyBytes > context.limits().groupBytesMax()) {
             throw QUERY_EXCEEDED_MEMORY_LIMIT_NO_DISK_USE_ALLOWED.because(
-                    "$graphLookup has come to so many documents that their keys take more than %d bytes; bound it with"
-                            + " maxDepth or restrictSearchWithMatch",
+                    "The documents visited by $graphLookup exceed the memory limit of %d bytes. Use maxDepth "
+                            + "or restrictSearchWithMatch.",
                     context.limits().groupBytesMax());
         }
     }

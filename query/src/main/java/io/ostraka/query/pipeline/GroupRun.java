@@ -255,7 +255,7 @@ final class GroupRun implements StageStreams.Held {
     }
 
     private static RuntimeException notPartial() {
-        return BAD_VALUE.because("the second half of a $group was given documents that no first half made");
+        return BAD_VALUE.because("A merging $group received documents that are not partial group results");
     }
 
     private void account(Member member) {
@@ -270,8 +270,8 @@ final class GroupRun implements StageStreams.Held {
                 return;
             }
             throw QUERY_EXCEEDED_MEMORY_LIMIT_NO_DISK_USE_ALLOWED.because(
-                    "Exceeded memory limit for $group of %d bytes, but did not opt in to spilling to disk. Group fewer"
-                            + " documents or gather less of each.",
+                    "Exceeded memory limit for $group of %d bytes, but did not opt in to spilling to disk. "
+                            + "Pass allowDiskUse: true.",
                     context.limits().groupBytesMax());
         }
     }

@@ -47,7 +47,7 @@ public final class OutCollection {
         if (!options.containsKey("timeseries")) {
             throw location(
                     7268700,
-                    "%s is no time series: $out cannot make one of it; name another collection or drop it first",
+                    "$out cannot replace %s with a time series collection. Drop it first, or use another name.",
                     target);
         }
         BsonDocument series = options.getDocument("timeseries");
@@ -55,7 +55,7 @@ public final class OutCollection {
             if (!value.equals(series.get(name))) {
                 throw location(
                         7406103,
-                        "%s is a time series with other options: %s; leave out 'timeseries' to keep them",
+                        "%s is a time series with other options: %s; omit 'timeseries' to keep them",
                         target,
                         series.toJson());
             }

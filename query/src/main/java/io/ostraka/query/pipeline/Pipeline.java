@@ -58,10 +58,10 @@ public record Pipeline(List<Stage> stages) {
 
     /** Stages that MongoDB has, and why they are not here. */
     private static final Map<String, String> ELSEWHERE = Map.of(
-            "$listSampledQueries", "the analysis of shard keys is yet to come",
-            "$queryStats", "it is a part of Atlas",
+            "$listSampledQueries", "shard key analysis is not implemented",
+            "$queryStats", "it is available only in Atlas",
             "$rankFusion",
-                    "it is a preview, in MongoDB 8.0 on request only; unite ranked pipelines by $unionWith and $group");
+                    "it is a preview feature in MongoDB 8.0; combine ranked pipelines with $unionWith and $group");
 
     public Pipeline {
         stages = List.copyOf(stages);
@@ -176,7 +176,7 @@ public record Pipeline(List<Stage> stages) {
         StageParser.Reader reader = StageParser.TABLE.get(name);
         if (reader == null && OF_SEARCH.contains(name)) {
             throw SEARCH_NOT_ENABLED.because(
-                    "%s is a part of Atlas; a text index finds words here, by {$match: {$text: ...}}", name);
+                    "%s is available only in Atlas. Use a text index and {$match: {$text: ...}}.", name);
         }
         if (reader == null) {
             String reason = ELSEWHERE.get(name);

@@ -197,7 +197,7 @@ final class StageParser {
             boolean zero = Values.isNumber(argument) && Values.toDouble(argument) == 0;
             throw (zero ? LIMIT_NOT_POSITIVE : LIMIT_INVALID)
                     .because(
-                            "invalid argument to $limit stage: the limit must be a positive whole number, not %s",
+                            "invalid argument to $limit stage: the limit must be a positive integer, not %s",
                             Values.show(argument));
         }
         return new Stage.Limit(Values.toLong(argument));
@@ -206,7 +206,7 @@ final class StageParser {
     private static Stage skip(BsonValue argument) {
         if (!Values.isNumber(argument) || !Values.isWhole(argument)) {
             throw SKIP_NEGATIVE.because(
-                    "invalid argument to $skip stage: it must be a whole number, not %s", Values.show(argument));
+                    "invalid argument to $skip stage: it must be an integer, not %s", Values.show(argument));
         }
         if (Values.toLong(argument) < 0) {
             throw SKIP_NEGATIVE.because("invalid argument to $skip stage: it cannot be negative");
@@ -256,7 +256,7 @@ final class StageParser {
                 return part;
             }
         }
-        throw io.ostraka.core.error.ErrorCode.BAD_VALUE.because("%s is between our own processes", Stage.PART);
+        throw io.ostraka.core.error.ErrorCode.BAD_VALUE.because("%s is reserved for internal cluster use", Stage.PART);
     }
 
     private static List<Stage> count(BsonValue argument) {

@@ -319,7 +319,7 @@ final class StageStreams {
                     drawn ? document.get(LOT) : new BsonDouble(context.random().nextDouble());
             RawCursor own = drawn ? document.find(DRAWN) : null;
             if (drawn && (lot == null || own == null || !own.isDocument())) {
-                throw BAD_VALUE.because("the second half of a $sample was given documents that no first half made");
+                throw BAD_VALUE.because("A merging $sample received documents that are not partial sample results");
             }
             RawDocument kept = document;
             if (keepsLot) {

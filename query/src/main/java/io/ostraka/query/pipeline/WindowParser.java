@@ -275,7 +275,7 @@ final class WindowParser {
                 || unit.isPresent() && (!Values.isWhole(bound) || Math.abs(Values.toDouble(bound)) > 1e12)) {
             throw FAILED_TO_PARSE.because(
                     "Range-based bounds are 'unbounded', 'current', or %s, not %s",
-                    unit.isPresent() ? "whole numbers of units" : "numbers", Values.show(bound));
+                    unit.isPresent() ? "integers of units" : "numbers", Values.show(bound));
         }
         return Optional.of(bound);
     }
@@ -310,7 +310,7 @@ final class WindowParser {
         }
         if (!Values.isWholeInt(bound)) {
             throw FAILED_TO_PARSE.because(
-                    "Window bounds must be 'unbounded', 'current', or a whole number, not %s", Values.show(bound));
+                    "Window bounds must be 'unbounded', 'current', or an integer, not %s", Values.show(bound));
         }
         return Values.toLong(bound);
     }
@@ -319,7 +319,7 @@ final class WindowParser {
         BsonDocument parts = argument.isDocument() ? argument.asDocument() : new BsonDocument();
         BsonValue by = parts.get("by");
         if (!parts.containsKey("output") || by == null || !Values.isNumber(by) || !Values.isWhole(by)) {
-            throw FAILED_TO_PARSE.because("$shift requires an 'output' expression and a whole number 'by'");
+            throw FAILED_TO_PARSE.because("$shift requires an 'output' expression and an integer 'by'");
         }
         for (Map.Entry<String, BsonValue> part : parts.entrySet()) {
             if (!Set.of("output", "by", "default").contains(part.getKey())) {

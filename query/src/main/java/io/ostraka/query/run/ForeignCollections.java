@@ -12,7 +12,7 @@ import org.bson.BsonDocument;
 public interface ForeignCollections {
     /** Where there are no collections to be read. */
     ForeignCollections NONE = (_, _, _) -> {
-        throw INVALID_OPTIONS.because("other collections cannot be read here");
+        throw INVALID_OPTIONS.because("Other collections cannot be read in this context");
     };
 
     /**

@@ -283,7 +283,7 @@ public final class SchemaParser {
         BsonValue number = number(name, argument);
         if (!Values.isWhole(number) || Values.toLong(number) < 0) {
             throw FAILED_TO_PARSE.because(
-                    "$jsonSchema keyword '%s' must be a non-negative whole number, not %s", name, Values.show(number));
+                    "$jsonSchema keyword '%s' must be a non-negative integer, not %s", name, Values.show(number));
         }
         return Optional.of(new Schema.Size(count, end, Values.toLong(number)));
     }

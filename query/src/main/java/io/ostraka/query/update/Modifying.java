@@ -134,12 +134,12 @@ final class Modifying {
         }
         if (from.crossesArray()) {
             throw BAD_VALUE.because(
-                    "The source field cannot be an array element, '%s' has an array on its way", from.path());
+                    "The source field cannot be an array element: the path '%s' contains an array", from.path());
         }
 
         if (to.crossesArray()) {
             throw BAD_VALUE.because(
-                    "The destination field cannot be an array element, '%s' has an array on its way", to.path());
+                    "The destination field cannot be an array element: the path '%s' contains an array", to.path());
         }
         from.remove();
         to.set(value);

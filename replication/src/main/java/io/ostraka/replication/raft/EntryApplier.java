@@ -1,5 +1,6 @@
 package io.ostraka.replication.raft;
 
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.replication.ReplicatedState;
@@ -192,17 +193,20 @@ final class EntryApplier extends BaseStateMachine {
     @Override
     public void reinitialize() throws IOException {
         checkpoints.find();
-        Checkpoints.Checkpoint received = checkpoints
-                .latest()
-                .orElseThrow(() -> new IOException("the checkpoint that was received is not there"));
+        Checkpoints.Checkpoint received =
+                checkpoints.latest().orElseThrow(() -> new IOException("The received checkpoint is missing"));
         incoming.afterPublish();
         checkpointIndex = received.at().getIndex();
         partial.clear();
         state.restore(received.path());
-        fates.unknown("this member's state was replaced by the leader's");
+        fates.unknown("this member was resynced from the primary");
         setLastAppliedTermIndex(received.at());
         sinceCheckpoint = 0;
-        LOG.info("state replaced by the leader's as of entry {}", received.at().getIndex());
+        LogEvent.log(
+                LOG.atInfo(),
+                20_000_020,
+                "Installed the primary's checkpoint at index {index}",
+                received.at().getIndex());
         getLifeCycle().startAndTransition(() -> {}, IOException.class);
         events.changed();
     }

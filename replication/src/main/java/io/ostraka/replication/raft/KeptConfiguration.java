@@ -1,6 +1,7 @@
 package io.ostraka.replication.raft;
 
 import io.ostraka.core.file.CheckedFile;
+import io.ostraka.core.log.LogEvent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -63,7 +64,12 @@ final class KeptConfiguration {
         Optional<LogEntryProto> there = Files.exists(theirs) ? parse(Files.readAllBytes(theirs)) : Optional.empty();
         Optional<LogEntryProto> kept = read();
         if (kept.isPresent() && !kept.equals(there)) {
-            LOG.warn("{} is damaged or was not written to its end; it is put back as {} says", theirs, FILE);
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_000_022,
+                    "{file} is damaged or incomplete; restoring it from {source}",
+                    theirs,
+                    FILE);
             Files.write(theirs, kept.get().toByteArray());
         } else if (kept.isEmpty() && there.isEmpty() && Files.exists(theirs)) {
             throw new RaftFailure(
@@ -78,7 +84,7 @@ final class KeptConfiguration {
         }
         Optional<String> line = CheckedFile.read(file);
         if (line.isEmpty()) {
-            LOG.warn("{} is damaged; what it holds is taken from Ratis's own file", file);
+            LogEvent.log(LOG.atWarn(), 20_000_021, "{file} is damaged; using raft-meta.conf instead", file);
             return Optional.empty();
         }
         String[] words = line.get().split(" ");

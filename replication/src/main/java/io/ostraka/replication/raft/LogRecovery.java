@@ -1,6 +1,7 @@
 package io.ostraka.replication.raft;
 
 import io.ostraka.core.file.Directories;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.replication.ReplicatedState;
 import java.io.IOException;
@@ -46,7 +47,11 @@ final class LogRecovery {
                     "has lost the log entries from index " + (lastIndex + 1) + " (log_inprogress_*)");
         }
         if (checkpoint.isPresent() && applied.index() < checkpointIndex) {
-            LOG.info("Restoring the store from checkpoint {}", checkpoint.get().path());
+            LogEvent.log(
+                    LOG.atInfo(),
+                    20_000_025,
+                    "Restoring the store from checkpoint {path}",
+                    checkpoint.get().path());
             state.restore(checkpoint.get().path());
         }
     }
@@ -98,7 +103,7 @@ final class LogRecovery {
     private static long truncateTornEntry(SegmentFile segment) throws IOException {
         SegmentFile.Contents contents = segment.scan();
         if (contents.torn()) {
-            LOG.warn("Discarding the incomplete final entry of {}", segment.path());
+            LogEvent.log(LOG.atWarn(), 20_000_024, "Discarding the incomplete final entry of {path}", segment.path());
             try (FileChannel file = FileChannel.open(segment.path(), StandardOpenOption.WRITE)) {
                 file.truncate(contents.validBytes());
                 file.force(true);
@@ -122,7 +127,7 @@ final class LogRecovery {
         } catch (RaftFailure damaged) {
             return Optional.of(damaged);
         } catch (IOException e) {
-            LOG.warn("Cannot read the Raft log in {}", group, e);
+            LogEvent.log(LOG.atWarn(), 20_000_023, "Cannot read the Raft log in {directory}", group, e);
         }
         return Optional.empty();
     }

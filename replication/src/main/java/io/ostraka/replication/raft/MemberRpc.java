@@ -1,5 +1,6 @@
 package io.ostraka.replication.raft;
 
+import io.ostraka.core.log.LogEvent;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -119,7 +120,7 @@ final class MemberRpc implements RaftServerRpc {
 
     private void checkStands() throws IOException {
         if (frozen.getAsBoolean()) {
-            throw new IOException("this member asks for no votes at the moment");
+            throw new IOException("This member is not currently electable");
         }
     }
 
@@ -144,15 +145,22 @@ final class MemberRpc implements RaftServerRpc {
             var reply = InstallSnapshotReplyProto.parseFrom(call(SNAPSHOT, request.getServerRequest(), request));
             retention.syncing(follower, chunk.getTermIndex().getIndex());
             if (chunk.getRequestIndex() == 0) {
-                LOG.info(
-                        "Sending the checkpoint at index {} to member {}",
+                LogEvent.log(
+                        LOG.atInfo(),
+                        20_000_027,
+                        "Sending the checkpoint at index {index} to member {follower}",
                         chunk.getTermIndex().getIndex(),
                         follower);
             }
             return reply;
         } catch (IOException e) {
             if (chunk.getRequestIndex() > 0) {
-                LOG.warn("Sending a checkpoint to member {} failed and will restart: {}", follower, e.getMessage());
+                LogEvent.log(
+                        LOG.atWarn(),
+                        20_000_026,
+                        "Sending a checkpoint to member {follower} failed and will restart: {reason}",
+                        follower,
+                        e.getMessage());
             }
             LockSupport.parkNanos(
                     CHECKPOINT_RETRY_NANOS); // Ratis would reread and resend the first chunk in a busy loop.
@@ -244,7 +252,7 @@ final class MemberRpc implements RaftServerRpc {
                     checkStands(); // it would end the leader's term and be elected by nobody
                     yield server.startLeaderElection(elect);
                 }
-                default -> throw new IOException("an unknown kind of call, " + request[0]);
+                default -> throw new IOException("Unknown Raft request type " + request[0]);
             };
             byte[] answer = new byte[1 + reply.getSerializedSize()];
             answer[0] = OK;

@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.SHUTDOWN_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.TEMPORARILY_UNAVAILABLE;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.replication.Fate;
@@ -248,11 +249,13 @@ public final class RaftGroup implements ReplicaGroup {
         ProposalQueue.Pending pending = new ProposalQueue.Pending(under, proposals, new CompletableFuture<>());
         if (pending.bytes() > settings.limits().proposalBytes()) {
             return refused(BSON_OBJECT_TOO_LARGE.because(
-                    "the write needs %d bytes in the log; the most is %d. Write fewer or smaller documents at once.",
+                    "The write needs %d bytes in the replication log, but the limit is %d. Write fewer or "
+                            + "smaller documents at once.",
                     pending.bytes(), settings.limits().proposalBytes()));
         }
         if (queue.isFull(pending)) {
-            return refused(TEMPORARILY_UNAVAILABLE.because("too many writes wait for the replica set; try again"));
+            return refused(
+                    TEMPORARILY_UNAVAILABLE.because("Too many writes are waiting for replication. Retry later."));
         }
         synchronized (this) {
             if (closed || under.isOver() || leadership != under) {
@@ -369,7 +372,7 @@ public final class RaftGroup implements ReplicaGroup {
             if (closed) {
                 LOG.debug("{} ended while the replica set was closed", thread.getName(), failed);
             } else {
-                LOG.error("{} failed", thread.getName(), failed);
+                LogEvent.log(LOG.atError(), 20_000_032, "{thread} failed", thread.getName(), failed);
                 if (failed instanceof Error) {
                     fail(failed);
                 }
@@ -443,7 +446,12 @@ public final class RaftGroup implements ReplicaGroup {
                 try {
                     action.run();
                 } catch (RuntimeException failed) {
-                    LOG.warn("an event of replica set {} was not handled", settings.name(), failed);
+                    LogEvent.log(
+                            LOG.atWarn(),
+                            20_000_031,
+                            "Handling an event of replica set {replicaSet} failed",
+                            settings.name(),
+                            failed);
                 }
             });
         }
@@ -482,7 +490,12 @@ public final class RaftGroup implements ReplicaGroup {
                     candidate = null;
                     leadership = next;
                 }
-                LOG.info("leads {} in term {}", settings.name(), next.term());
+                LogEvent.log(
+                        LOG.atInfo(),
+                        20_000_030,
+                        "Became primary of {replicaSet} in term {term}",
+                        settings.name(),
+                        next.term());
                 onEvents(this::tell);
             }
         });
@@ -498,7 +511,12 @@ public final class RaftGroup implements ReplicaGroup {
         }
         if (over != null) {
             over.end();
-            LOG.info("leads {} no more, after term {}", settings.name(), over.term());
+            LogEvent.log(
+                    LOG.atInfo(),
+                    20_000_029,
+                    "Stepped down as primary of {replicaSet} after term {term}",
+                    settings.name(),
+                    over.term());
             onEvents(this::tell);
         }
     }
@@ -661,7 +679,12 @@ public final class RaftGroup implements ReplicaGroup {
         try {
             server.close();
         } catch (IOException failed) {
-            LOG.warn("replica set {} did not close cleanly", settings.name(), failed);
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_000_028,
+                    "Replica set {replicaSet} did not close cleanly",
+                    settings.name(),
+                    failed);
         }
         boolean interrupted = false;
         while (submitter.isAlive()) {
@@ -671,7 +694,7 @@ public final class RaftGroup implements ReplicaGroup {
                 interrupted = true;
             }
         }
-        fates.unknown("this member stops");
+        fates.unknown("this member is shutting down");
         events.shutdown();
         if (interrupted) {
             Thread.currentThread().interrupt();

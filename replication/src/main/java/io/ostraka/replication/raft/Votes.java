@@ -117,7 +117,6 @@ final class Votes {
 
     private static RaftFailure damaged(Path file, Exception cause) {
         return new RaftFailure(
-                "the checksum of this member's vote says that " + file + " is damaged. " + RaftFailure.FILL_AGAIN,
-                cause);
+                "The vote checksum shows that " + file + " is damaged. " + RaftFailure.FILL_AGAIN, cause);
     }
 }

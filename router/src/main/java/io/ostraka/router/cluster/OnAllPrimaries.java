@@ -3,6 +3,7 @@ package io.ostraka.router.cluster;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.ShardAnswer;
@@ -137,7 +138,12 @@ final class OnAllPrimaries {
 
     private static void noteFailure(ShardAnswer answer) {
         if (answer instanceof ShardAnswer.Failed(var shard, var error)) {
-            LOG.warn("{} stays locked until fsyncUnlock: {}", shard.name(), error.getMessage());
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_000_033,
+                    "{shard} stays locked until fsyncUnlock: {reason}",
+                    shard.name(),
+                    error.getMessage());
         }
     }
 }

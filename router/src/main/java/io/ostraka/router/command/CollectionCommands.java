@@ -109,7 +109,7 @@ final class CollectionCommands {
             }
             if (routing.table().isPresent()) {
                 throw ILLEGAL_OPERATION.because(
-                        "%s is not supported for %s: it is sharded, or was moved to a shard of its own",
+                        "%s is not supported for %s: the collection is sharded or was moved with moveCollection",
                         operation.command(), namespace);
             }
             return toPrimary(routing, operation);
@@ -174,12 +174,13 @@ final class CollectionCommands {
      * what concerns all shards: it would agree, and only its part would go.
      */
     private static CommandException changed(Namespace namespace) {
-        return ErrorCode.STALE_CONFIG.because("%s began or ceased to be sharded meanwhile; try again", namespace);
+        return ErrorCode.STALE_CONFIG.because(
+                "%s was sharded or unsharded during the operation. Retry the operation.", namespace);
     }
 
     private RawDocument dropDatabase(String database, Operation operation) {
         if (ConfigPassage.concerns(database)) {
-            throw ILLEGAL_OPERATION.because("Cannot drop '%s' database while the cluster runs", database);
+            throw ILLEGAL_OPERATION.because("Cannot drop the '%s' database of a sharded cluster", database);
         }
         services.config().order(new BsonDocument("_configsvrDropDatabase", new BsonString(database)), operation);
         services.cache().forgetDatabase(database);

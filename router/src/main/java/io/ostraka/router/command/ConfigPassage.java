@@ -29,7 +29,7 @@ final class ConfigPassage {
     static boolean concerns(String database) {
         if (database.equals("local")) {
             throw INVALID_NAMESPACE.because(
-                    "the database 'local' belongs to each server alone; connect to that server to use it");
+                    "The 'local' database is not available through a router. Connect directly to a member.");
         }
         return database.equals("config") || database.equals("admin");
     }

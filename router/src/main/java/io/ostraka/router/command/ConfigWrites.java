@@ -123,7 +123,7 @@ final class ConfigWrites {
     static void checkModify(String database, String collection) {
         checkOpen(database, collection);
         if (isChecked(database, collection)) {
-            throw COMMAND_NOT_SUPPORTED.because("write config.%s with updateOne or insertOne", collection);
+            throw COMMAND_NOT_SUPPORTED.because("Use updateOne or insertOne to write to config.%s", collection);
         }
     }
 
@@ -133,8 +133,7 @@ final class ConfigWrites {
                 || collection.startsWith("localResharding");
         if (database.equals("config") && kept) {
             throw COMMAND_NOT_SUPPORTED.because(
-                    "config.%s belongs to the cluster's catalog and is not written by hand; use the sh.* commands "
-                            + "(shardCollection, split, moveChunk, addShard, updateZoneKeyRange, balancerStop …)",
+                    "Cannot write directly to config.%s. Use the sh.* commands to change cluster metadata.",
                     collection);
         }
     }
@@ -154,7 +153,8 @@ final class ConfigWrites {
             }
             if (!SWITCHES.containsAll(changed.keySet())) {
                 throw COMMAND_NOT_SUPPORTED.because(
-                        "in config.collections only the switches %s may be written by hand; use the sh.* commands for the rest",
+                        "Only the fields %s of config.collections can be written directly. Use the sh.* commands "
+                                + "for other changes.",
                         new TreeSet<>(SWITCHES));
             }
             changed.forEach((name, value) -> {

@@ -104,7 +104,9 @@ final class FindAndModifyOnCluster implements Command<FindAndModifyRequest> {
                 return reply;
             }
         }
-        throw WRITE_CONFLICT.because("the documents that match are changed by others all the time");
+        throw WRITE_CONFLICT.because(
+                "findAndModify failed repeatedly because matching documents were modified concurrently. "
+                        + "Retry the operation.");
     }
 
     /** The one shard that can do it all. */

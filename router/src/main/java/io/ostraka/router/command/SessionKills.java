@@ -1,6 +1,7 @@
 package io.ostraka.router.command;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.ShardAnswer;
@@ -24,7 +25,12 @@ public final class SessionKills {
                 .toList();
         for (ShardAnswer answer : services.gather().ask("admin", requests, operation)) {
             if (answer instanceof ShardAnswer.Failed(var shard, var error)) {
-                LOG.warn("sessions are not killed on {}: {}", shard.name(), error.getMessage());
+                LogEvent.log(
+                        LOG.atWarn(),
+                        20_000_034,
+                        "Killing sessions on {shard} failed: {reason}",
+                        shard.name(),
+                        error.getMessage());
             }
         }
     }

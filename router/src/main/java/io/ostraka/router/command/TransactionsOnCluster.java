@@ -82,7 +82,7 @@ public final class TransactionsOnCluster {
                     return counted(TransactionCounters.Commit.NO_SHARDS, () -> RawDocument.EMPTY);
                 }
                 throw NO_SUCH_TRANSACTION.because(
-                        "Transaction with { txnNumber: %d } is not known to this router; begin it anew",
+                        "Transaction with { txnNumber: %d } is not known to this router. Retry the transaction.",
                         operation.options().txnNumber().orElseThrow());
             }
             if (known.isEmpty() && name.equals("commitTransaction")) {

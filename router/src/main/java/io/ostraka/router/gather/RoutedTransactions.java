@@ -70,7 +70,7 @@ public final class RoutedTransactions {
         long number = number(operation);
         if (known != null && known.number > number) {
             throw TRANSACTION_TOO_OLD.because(
-                    "Cannot go on with transaction %d: a newer one with txnNumber %d has already started",
+                    "Cannot continue transaction %d: a newer one with txnNumber %d has already started",
                     number, known.number);
         }
         if (operation.options().transaction() == Operation.InTransaction.STARTS) {
@@ -80,7 +80,7 @@ public final class RoutedTransactions {
                     new Routed(number, operation.options().readConcern(), known != null && known.refused));
         } else if (known == null || known.number != number) {
             throw NO_SUCH_TRANSACTION.because(
-                    "Transaction with { txnNumber: %d } is not known to this router; begin it anew", number);
+                    "Transaction with { txnNumber: %d } is not known to this router. Retry the transaction.", number);
         }
     }
 
@@ -138,8 +138,9 @@ public final class RoutedTransactions {
 
     private static CommandException refuse(Routed routed, List<ShardRequest> requests, ShardId second) {
         CommandException refusal = OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
-                "This version runs transactions on one shard only: this one is on '%s', and the statement needs '%s' too."
-                        + " Give what belongs together one shard, or write it without a transaction",
+                "Transactions across shards are not supported: this transaction uses '%s', and the "
+                        + "statement also needs '%s'. Keep related documents on one shard and include the shard key"
+                        + " in filters.",
                 routed.shard.name(), second.name());
         boolean alone = requests.stream().map(ShardRequest::shard).distinct().count() > 1;
         boolean mayPass = !alone && !routed.followsRefused;

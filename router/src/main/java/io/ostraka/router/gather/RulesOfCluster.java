@@ -56,7 +56,8 @@ public final class RulesOfCluster implements QueryRules {
      */
     public ClusterRules read(Operation operation) {
         if (!operation.waitFor(registered.copy(), ANSWERS_MILLIS * 1_000_000)) {
-            throw ErrorCode.CONFIG_SERVER_UNREACHABLE.because("the config servers do not know of this router yet");
+            throw ErrorCode.CONFIG_SERVER_UNREACHABLE.because(
+                    "This router has not registered with the config servers yet");
         }
         long number = questions.incrementAndGet();
         RawDocument find = new RawBuilder()

@@ -1,5 +1,6 @@
 package io.ostraka.router.gather;
 
+import io.ostraka.core.log.LogEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -75,7 +76,7 @@ public final class Threads implements AutoCloseable {
         executor.shutdownNow();
         try {
             if (!executor.awaitTermination(5, java.util.concurrent.TimeUnit.SECONDS)) {
-                LOG.warn("requests to shards did not end when the router closed");
+                LogEvent.log(LOG.atWarn(), 20_000_035, "Requests to shards were still running at router shutdown");
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -196,8 +196,8 @@ public final class ClusterStream implements OpenCursor {
         }
         ShardFeed removed = open.orElseThrow(() -> CHANGE_STREAM_HISTORY_LOST
                 .because(
-                        "shard '%s' was removed from the cluster since the place this stream begins at, and what happened"
-                                + " there before is gone; begin at a later place",
+                        "Cannot resume the change stream: shard '%s' was removed after the resume point, and its "
+                                + "history is lost. Start from a later time.",
                         shard.name())
                 .labelled("NonResumableChangeStreamError"));
         feeds.remove(removed);

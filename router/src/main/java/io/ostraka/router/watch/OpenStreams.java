@@ -58,8 +58,7 @@ public final class OpenStreams {
                 .orElseGet(() -> ResumeToken.highWater(now.orElseThrow().getValue()));
         if (start.kind() != ResumeToken.Kind.HIGH_WATER && start.shard().isEmpty()) {
             throw INVALID_RESUME_TOKEN.because(
-                    "Bad resume token: it is of a stream on one set, not of this cluster; begin"
-                            + " with startAtOperationTime");
+                    "Bad resume token: it is from a replica set, not from this sharded cluster. Use startAtOperationTime.");
         }
         Opening opening = new Opening(request, stages, finish.isPresent(), operation);
         List<ShardFeed> feeds = new ArrayList<>();

@@ -274,7 +274,11 @@ public final class BatchWriter {
                 if (!gone) {
                     took(alone, reply);
                 } else if (++picks > PICKS) {
-                    fail(index, WRITE_CONFLICT.because("the documents that match are changed by others all the time"));
+                    fail(
+                            index,
+                            WRITE_CONFLICT.because(
+                                    "findAndModify failed repeatedly because matching documents were modified concurrently. "
+                                            + "Retry the operation."));
                 }
             }
             case ShardAnswer.Failed failed -> failed(List.of(index), failed.error(), 1);

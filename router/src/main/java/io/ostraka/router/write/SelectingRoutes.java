@@ -66,7 +66,7 @@ final class SelectingRoutes {
                 return new Route.One(fresh.get(), statement.raw());
             }
             throw SHARD_KEY_NOT_FOUND.because(
-                    "an upsert of many documents must name the whole shard key %s in its filter", table.key());
+                    "An upsert with multi: true must specify the full shard key %s in its filter", table.key());
         }
         if (target.isSingle() && upsert.isEmpty()) {
             return new Route.One(target.single(), statement.raw());

@@ -41,13 +41,11 @@ final class ClusterCommand {
     @Option(
             names = "--port",
             paramLabel = "PORT",
-            description = "port of the first router; the others follow; 0 for any free ones (27017)")
+            description =
+                    "port of the first router; other processes use the following ports; 0 picks free ports (27017)")
     private int port = 27_017;
 
-    @Option(
-            names = "--data",
-            paramLabel = "DIR",
-            description = "data folder; a temporary one, deleted at the end, if absent")
+    @Option(names = "--data", paramLabel = "DIR", description = "data directory (temporary, deleted at shutdown)")
     private Path data;
 
     @Option(names = "--bind-ip", paramLabel = "IP", split = ",", description = "addresses to listen on (127.0.0.1)")
@@ -152,7 +150,7 @@ final class ClusterCommand {
 
     private String greeting(EmbeddedCluster cluster) {
         String where = data == null
-                ? "Data is in a temporary folder and goes when the cluster stops; --data DIR keeps it."
+                ? "Data is temporary and is deleted at shutdown; use --data DIR to keep it."
                 : "Data is in " + data.toAbsolutePath() + ".";
         return String.format(
                 Locale.ROOT,

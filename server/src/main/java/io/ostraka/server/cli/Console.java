@@ -1,6 +1,7 @@
 package io.ostraka.server.cli;
 
 import io.ostraka.core.Allowed;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.server.process.Watchdog;
 import java.io.PrintStream;
@@ -36,8 +37,8 @@ final class Console {
                             asked.countDown();
                             try {
                                 if (!ended.await(seconds, TimeUnit.SECONDS)) {
-                                    System.err.println("ostraka: stopping took longer than " + seconds
-                                            + " s; ended without waiting");
+                                    System.err.println("ostraka: shutdown took longer than " + seconds
+                                            + " s; exiting without waiting");
                                     return;
                                 }
                                 // A JVM that a signal ends exits with the signal's number; launchers expect what was
@@ -85,7 +86,7 @@ final class Console {
     /** Exits at once. No shutdown code runs, since it may depend on what failed; acknowledged writes are on disk. */
     void abort(Throwable cause) {
         try {
-            LOG.error("Exiting after a fatal error: {}", cause.toString(), cause);
+            LogEvent.log(LOG.atError(), 20_000_037, "Exiting after a fatal error: {reason}", cause.toString(), cause);
             System.out.flush();
         } finally {
             Runtime.getRuntime().halt(ExitCode.FATAL.number());
@@ -98,7 +99,7 @@ final class Console {
             if (cause instanceof Error) {
                 abort(cause);
             }
-            LOG.error("Thread {} ended unexpectedly", thread.getName(), cause);
+            LogEvent.log(LOG.atError(), 20_000_036, "Thread {thread} ended unexpectedly", thread.getName(), cause);
         });
         Thread unused = Thread.ofPlatform()
                 .daemon()

@@ -44,7 +44,7 @@ final class Fork {
             try {
                 Files.writeString(Path.of(console.property(READY, "")), fate, StandardCharsets.UTF_8);
             } catch (IOException e) {
-                throw new StartRefused("The parent process cannot be told: " + e.getMessage());
+                throw new StartRefused("Cannot notify the parent process: " + e.getMessage());
             }
         }
     }
@@ -106,7 +106,8 @@ final class Fork {
             Thread.currentThread().interrupt();
         }
         console.err()
-                .println("ERROR: child process does not accept connections after " + START_SECONDS + " s; ending it");
+                .println("ERROR: child process does not accept connections after " + START_SECONDS
+                        + " s; terminating it");
         child.destroy();
         return ExitCode.FAILED;
     }

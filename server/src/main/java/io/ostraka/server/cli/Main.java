@@ -17,13 +17,13 @@ public final class Main {
     private static final String HELP = """
             Usage: ostraka COMMAND [OPTION ...]
 
-              cluster   a whole sharded cluster in one process; the quickest way to begin
-              mongod    one member: alone, a shard (--shardsvr) or a config server (--configsvr)
-              mongos    a router (--configdb SET/HOST:PORT)
-              test      the project's own tests (from a source tree)
-              build     only builds (from a source tree)
-              bench     measures (from a source tree)
-              version   what this is
+              cluster   Start a complete sharded cluster in one process
+              mongod    Start a standalone server, a shard (--shardsvr) or a config server (--configsvr)
+              mongos    Start a router (--configdb SET/HOST:PORT)
+              test      Run the tests (from a source tree)
+              build     Build the server (from a source tree)
+              bench     Run benchmarks (from a source tree)
+              version   Print the version
 
             ostraka COMMAND --help lists a command's options.
             """;
@@ -63,7 +63,7 @@ public final class Main {
                 console.out().print(HELP);
                 yield ExitCode.CLEAN;
             }
-            default -> throw new OptionError("'" + command + "' is no command; ostraka help lists them.");
+            default -> throw new OptionError("'" + command + "' is not a command; run 'ostraka help' for a list.");
         };
     }
 

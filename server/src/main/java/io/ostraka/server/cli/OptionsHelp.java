@@ -7,12 +7,12 @@ final class OptionsHelp {
     private OptionsHelp() {}
 
     static String of(String program) {
-        return "Usage: " + program + " [--flag value | --flag=value | -f FILE ...]\n\nObeyed:\n"
+        return "Usage: " + program + " [--flag value | --flag=value | -f FILE ...]\n\nOptions:\n"
                 + String.join(
                         "\n",
                         new OptionTable(program)
                                 .obeyed().stream().map(flag -> "  --" + flag).toList())
-                + "\n\nEvery other flag of MongoDB 8.0 is either accepted without effect, which the log says,\n"
-                + "or refused with the reason. docs/operations/options.md lists them all.\n";
+                + "\n\nOther MongoDB 8.0 options are either ignored with a warning\n"
+                + "or rejected. docs/operations/options.md lists them all.\n";
     }
 }

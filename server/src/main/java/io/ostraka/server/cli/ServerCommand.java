@@ -1,5 +1,6 @@
 package io.ostraka.server.cli;
 
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.server.log.ServerLog;
@@ -88,7 +89,7 @@ final class ServerCommand {
                                     .append("modules", new BsonArray())
                                     .append("ostraka", new BsonString(Version.PROGRAM)))
                     .log("Build Info");
-            settings.withoutEffect().forEach(LOG::warn);
+            settings.withoutEffect().forEach(option -> LogEvent.log(LOG.atWarn(), 20_000_041, "{option}", option));
             StartupWarnings.bound(settings.bindIps());
             StartupWarnings.files(settings.maxConns());
             ProcessSettings process = process(settings, log, arguments);
@@ -130,11 +131,11 @@ final class ServerCommand {
                         .addKeyValue("error", refused.getMessage())
                         .log("Error setting up listener");
             } else {
-                LOG.error(refused.getMessage());
+                LogEvent.log(LOG.atError(), 20_000_040, "Startup failed: {reason}", refused.getMessage());
             }
             throw refused;
         } catch (RuntimeException failed) {
-            LOG.error("The start failed: {}", failed.getMessage());
+            LogEvent.log(LOG.atError(), 20_000_039, "Startup failed: {reason}", failed.getMessage());
             throw failed;
         }
     }
@@ -186,8 +187,8 @@ final class ServerCommand {
 
         WithResources(ProcessSettings process, ServerSettings settings) {
             if (!Files.isDirectory(settings.dbpath())) {
-                throw new StartRefused("The data folder " + settings.dbpath()
-                        + " does not exist. Make it, or name another with --dbpath.");
+                throw new StartRefused("The data directory " + settings.dbpath()
+                        + " does not exist. Create it, or specify another with --dbpath.");
             }
             resources = StorageResources.open(StorageLimits.DEFAULT
                     .withVerification(
@@ -232,8 +233,7 @@ final class ServerCommand {
                 if (parameter.startsWith(name + "=")) {
                     String value = parameter.substring(name.length() + 1);
                     if (!value.matches("\\d{1,12}")) {
-                        throw new StartRefused(
-                                "--setParameter " + name + " takes a whole number, not '" + value + "'.");
+                        throw new StartRefused("--setParameter " + name + " takes an integer, not '" + value + "'.");
                     }
                     return Long.parseLong(value);
                 }
@@ -261,7 +261,7 @@ final class ServerCommand {
         try {
             Files.deleteIfExists(path);
         } catch (IOException e) {
-            LOG.warn("the pid file {} cannot be deleted", path);
+            LogEvent.log(LOG.atWarn(), 20_000_038, "The pid file {path} cannot be deleted", path);
         }
     }
 }

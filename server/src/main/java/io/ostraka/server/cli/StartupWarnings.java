@@ -30,7 +30,7 @@ final class StartupWarnings {
             warn(
                     22140,
                     "This server is bound to more than localhost (" + String.join(",", bindIps)
-                            + "): everybody who reaches it can read and write everything. Bind to 127.0.0.1 to keep others out");
+                            + "): anyone who can connect can read and write all data. Bind to 127.0.0.1 or use a firewall");
         }
     }
 

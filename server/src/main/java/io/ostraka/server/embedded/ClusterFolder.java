@@ -51,24 +51,24 @@ record ClusterFolder(Path path, boolean temporary, String key, int shards, int m
             folder.write();
             return folder;
         } catch (IOException e) {
-            throw new StartRefused("The folder " + path + " cannot be used: " + e.getMessage());
+            throw new StartRefused("The directory " + path + " cannot be used: " + e.getMessage());
         }
     }
 
     private static void check(Path path, Properties stored, int shards, int members) {
         int format = Integer.parseInt(stored.getProperty("format", "0"));
         if (format != FORMAT) {
-            throw new StartRefused("The folder " + path + " has cluster format " + format
+            throw new StartRefused("The directory " + path + " has cluster format " + format
                     + "; this program reads format " + FORMAT + ". Start it with the version that wrote it.");
         }
         int there = Integer.parseInt(stored.getProperty("shards", "0"));
         if (shards < there) {
-            throw new StartRefused("The folder " + path + " holds a cluster of " + there
+            throw new StartRefused("The directory " + path + " holds a cluster of " + there
                     + " shards; start it with --shards " + there + " or more.");
         }
         int each = Integer.parseInt(stored.getProperty("members", "1"));
         if (members < each) {
-            throw new StartRefused("The folder " + path + " holds sets of " + each
+            throw new StartRefused("The directory " + path + " holds replica sets of " + each
                     + " members; start it with --members " + each + " or more.");
         }
     }
@@ -79,7 +79,7 @@ record ClusterFolder(Path path, boolean temporary, String key, int shards, int m
             Path path = Files.createTempDirectory("ostraka");
             return new ClusterFolder(path, true, ids.uuid().toString() + ids.uuid(), shards, members);
         } catch (IOException e) {
-            throw new StartRefused("No temporary folder can be made: " + e.getMessage());
+            throw new StartRefused("Cannot create a temporary directory: " + e.getMessage());
         }
     }
 

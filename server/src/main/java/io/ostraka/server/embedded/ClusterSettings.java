@@ -59,7 +59,7 @@ public record ClusterSettings(
 
     public ClusterSettings {
         Check.that(shards >= 1 && shards <= MAX_SHARDS, "a cluster has 1 to " + MAX_SHARDS + " shards");
-        Check.that(members >= 1 && members <= MAX_MEMBERS, "a set has 1 to " + MAX_MEMBERS + " members");
+        Check.that(members >= 1 && members <= MAX_MEMBERS, "a replica set must have 1 to " + MAX_MEMBERS + " members");
         Check.that(routers >= 1, "a cluster has a router");
         Check.that(port >= 0 && port <= 65_535, "a port is 0 to 65535");
         bindIps = List.copyOf(bindIps);

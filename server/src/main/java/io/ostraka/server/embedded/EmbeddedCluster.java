@@ -116,7 +116,8 @@ public final class EmbeddedCluster implements AutoCloseable {
 
             @Override
             public void shutdown(boolean force) {
-                throw ILLEGAL_OPERATION.because("This cluster is embedded in another program; close it there");
+                throw ILLEGAL_OPERATION.because(
+                        "Cannot shut down an embedded cluster by command. Call EmbeddedCluster.close().");
             }
         });
     }

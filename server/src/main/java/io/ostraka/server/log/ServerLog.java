@@ -139,7 +139,7 @@ public final class ServerLog implements RecentLog, AutoCloseable {
             }
             Files.move(path, aside);
         } catch (IOException e) {
-            throw new UncheckedIOException("The log file " + path + " cannot be moved aside: " + e.getMessage(), e);
+            throw new UncheckedIOException("The log file " + path + " cannot be renamed: " + e.getMessage(), e);
         }
     }
 

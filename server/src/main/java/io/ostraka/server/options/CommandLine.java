@@ -55,7 +55,7 @@ final class CommandLine {
         if (argument.startsWith("--")) {
             return argument.substring(2);
         }
-        throw new OptionError("'" + argument + "' is no option; options begin with --.");
+        throw new OptionError("'" + argument + "' is not an option; options begin with --.");
     }
 
     private static Option find(OptionTable table, String name) {
@@ -70,7 +70,7 @@ final class CommandLine {
 
     static void refuse(Option option, String shown) {
         if (option.treatment() == Option.Treatment.REFUSED) {
-            throw new OptionError(shown + " is refused: " + option.why() + ". Leave it out to start without it.");
+            throw new OptionError(shown + " is not supported: " + option.why() + ". Remove the option to start.");
         }
     }
 }

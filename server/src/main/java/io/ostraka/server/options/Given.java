@@ -79,8 +79,8 @@ public final class Given {
                 return number;
             }
         } catch (NumberFormatException e) {
-            throw new OptionError(sources.getOrDefault(flag, "--" + flag) + " must be a whole number from " + min
-                    + " to " + max + ", not '" + text + "'.");
+            throw new OptionError(sources.getOrDefault(flag, "--" + flag) + " must be an integer from " + min + " to "
+                    + max + ", not '" + text + "'.");
         }
         throw new OptionError(sources.getOrDefault(flag, "--" + flag) + " must be from " + min + " to " + max + ", not "
                 + text + ".");

@@ -10,7 +10,7 @@ import java.util.List;
  * @param takes what follows the flag
  * @param treatment what it means here
  * @param programs who knows it
- * @param why for those without effect and those refused: a clause that ends "... because"
+ * @param why the help text, or the reason why the option is ignored or rejected
  */
 record Option(String flag, String key, Takes takes, Treatment treatment, Programs programs, String why) {
     enum Takes {

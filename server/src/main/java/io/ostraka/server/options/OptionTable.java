@@ -61,11 +61,11 @@ public final class OptionTable {
         return program;
     }
 
-    /** The flags that are obeyed, in the table's order. */
+    /** One line of help for each supported flag, in the table's order. */
     public List<String> obeyed() {
         return byFlag.values().stream()
                 .filter(option -> option.treatment() == Option.Treatment.OBEYED)
-                .map(Option::flag)
+                .map(option -> String.format(Locale.ROOT, "%-24s%s", option.flag(), option.why()))
                 .toList();
     }
 
@@ -117,12 +117,12 @@ public final class OptionTable {
 
     /** The table as Markdown rows, for {@code docs/operations/options.md}. */
     public static String markdown() {
-        StringBuilder text = new StringBuilder("| flag | file key | program | here |\n|---|---|---|---|\n");
+        StringBuilder text = new StringBuilder("| Flag | YAML key | Program | Support |\n|---|---|---|---|\n");
         for (Option option : read()) {
             String here = switch (option.treatment()) {
-                case OBEYED -> "obeyed";
-                case WITHOUT_EFFECT -> "accepted without effect: " + option.why();
-                case REFUSED -> "refused: " + option.why();
+                case OBEYED -> option.why();
+                case WITHOUT_EFFECT -> "ignored with a warning: " + option.why();
+                case REFUSED -> "rejected: " + option.why();
             };
             text.append("| `--").append(option.flag()).append("` | ");
             text.append(option.key().isEmpty() ? "" : "`" + option.key() + "`").append(" | ");

@@ -214,7 +214,7 @@ public record ServerSettings(
         boolean config = given.has("configsvr");
         boolean shard = given.has("shardsvr");
         if (config && shard) {
-            throw new OptionError("--configsvr and --shardsvr exclude each other: start two processes.");
+            throw new OptionError("--configsvr and --shardsvr are mutually exclusive.");
         }
         if ((config || shard) && given.value("replSet").isEmpty()) {
             throw new OptionError((config ? "--configsvr" : "--shardsvr") + " needs --replSet NAME: "
@@ -228,9 +228,8 @@ public record ServerSettings(
             throw new OptionError("mongos needs --configdb SET/HOST:PORT, the config servers of the cluster.");
         }
         if (configdb.get().indexOf('/') <= 0) {
-            throw new OptionError(
-                    "--configdb must name the set of the config servers, as in configReplSet/host:27019, not '"
-                            + configdb.get() + "'.");
+            throw new OptionError("--configdb must include the replica set name, as in configReplSet/host:27019, not '"
+                    + configdb.get() + "'.");
         }
     }
 

@@ -18,8 +18,8 @@ public final class StartRefused extends RuntimeException {
     /** The address cannot be listened on. */
     static StartRefused port(String host, int port, Throwable cause) {
         return new StartRefused(
-                "Port " + port + " on " + host + " cannot be listened on: " + cause.getMessage()
-                        + ". Stop what uses it, or choose another with --port.",
+                "Port " + port + " on " + host + " is unavailable: " + cause.getMessage()
+                        + ". Stop the process that uses it, or choose another with --port.",
                 true,
                 cause);
     }

@@ -2,6 +2,7 @@ package io.ostraka.server.process;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.ostraka.core.file.Directories;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -43,7 +44,7 @@ public final class Watchdog implements Runnable {
         try {
             logThreadDump();
         } catch (IOException e) {
-            LOG.error("Cannot write a thread dump", e);
+            LogEvent.log(LOG.atError(), 20_000_042, "Cannot write a thread dump", e);
         } finally {
             onStall.accept(
                     new IllegalStateException("No virtual thread has run for " + MAX_MISSED_CHECKS + " seconds"));
@@ -56,7 +57,10 @@ public final class Watchdog implements Runnable {
             Path dump = directory.resolve("threads.txt").toAbsolutePath();
             ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
                     .dumpThreads(dump.toString(), HotSpotDiagnosticMXBean.ThreadDumpFormat.TEXT_PLAIN);
-            LOG.atError().addKeyValue("threads", Files.readString(dump)).log("Virtual threads have stopped running");
+            LOG.atError()
+                    .addKeyValue("id", 20_000_001)
+                    .addKeyValue("threads", Files.readString(dump))
+                    .log("Virtual threads have stopped running");
         } finally {
             Directories.delete(directory);
         }

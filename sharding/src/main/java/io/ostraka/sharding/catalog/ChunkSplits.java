@@ -42,7 +42,8 @@ public final class ChunkSplits {
         return catalog.locked(namespace, () -> {
             Placement placement = catalog.require(namespace);
             if (generation.isPresent() && !generation.get().equals(placement.generation())) {
-                throw STALE_EPOCH.because("Collection '%s' was made anew since; look again", namespace);
+                throw STALE_EPOCH.because(
+                        "Collection '%s' was recreated during the operation. Retry the operation.", namespace);
             }
             ShardKey key = placement.row().key();
             ChunkRow old = placement.at(key.encodeBound(points.getLast()));
@@ -59,7 +60,7 @@ public final class ChunkSplits {
                         continue;
                     }
                     throw BAD_VALUE.because(
-                            "Split points must rise and lie in one chunk; %s does not lie in the chunk from %s to %s",
+                            "Split points must be ascending and within one chunk; %s is outside the chunk from %s to %s",
                             point.toJson(), old.min().toJson(), old.max().toJson());
                 }
                 inside.add(point);

@@ -88,8 +88,8 @@ public final class ClusterCatalog {
     public ShardRow shard(ShardId id) {
         return store.get(SHARDS, new BsonString(id.name()))
                 .map(ShardRow::of)
-                .orElseThrow(() -> SHARD_NOT_FOUND.because(
-                        "Shard '%s' does not exist; sh.status() lists the shards there are", id));
+                .orElseThrow(
+                        () -> SHARD_NOT_FOUND.because("Shard '%s' does not exist; sh.status() lists the shards", id));
     }
 
     /**
@@ -101,7 +101,7 @@ public final class ClusterCatalog {
         ShardRow shard = shard(id);
         if (shard.draining()) {
             throw ILLEGAL_OPERATION.because(
-                    "Shard '%s' is draining and takes nothing more; name another one, or let it stay with stopShardDraining",
+                    "Shard '%s' is draining and cannot receive data. Choose another shard, or run stopShardDraining.",
                     id);
         }
         return shard;
@@ -150,8 +150,7 @@ public final class ClusterCatalog {
         for (DatabaseRow row : databases()) {
             if (row.name().equalsIgnoreCase(name)) {
                 throw DATABASE_DIFFER_CASE.because(
-                        "Database '%s' cannot be made: '%s' exists, and names that differ only in case are refused",
-                        name, row.name());
+                        "Cannot create database '%s': '%s' already exists and differs only in case", name, row.name());
             }
         }
     }
@@ -166,7 +165,8 @@ public final class ClusterCatalog {
                                 .count())
                         .thenComparing(Comparator.naturalOrder()))
                 .orElseThrow(() -> SHARD_NOT_FOUND.because(
-                        "There is no shard to put the database on; add one with sh.addShard(\"set/host:port\")"));
+                        "Cannot create the database: the cluster has no available shard. Add one with "
+                                + "sh.addShard(\"set/host:port\")."));
     }
 
     /** The tracked collections of a database, or of all databases if none is named. */
@@ -265,7 +265,7 @@ public final class ClusterCatalog {
         for (MovePlan plan : open) {
             if (plan.namespace().equals(namespace)) {
                 throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                        "Collection '%s' has a chunk on the move from '%s' to '%s'; try again when it has arrived",
+                        "A chunk of '%s' is migrating from '%s' to '%s'. Retry when the migration finishes.",
                         namespace, plan.from(), plan.to());
             }
         }

@@ -96,7 +96,8 @@ public final class CollectionChanges {
      */
     private CollectionRow stored(Namespace namespace) {
         return catalog.collection(namespace)
-                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Collection '%s' is not tracked any more", namespace));
+                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because(
+                        "Collection '%s' is no longer tracked by the config servers", namespace));
     }
 
     /** Takes the chunks and the zones' ranges of a tracked collection away. */
@@ -126,7 +127,7 @@ public final class CollectionChanges {
                 && !known.get().primary().equals(primary)
                 && catalog.collection(row.namespace()).isEmpty()) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                    "Database '%s' was given another primary shard meanwhile; ask again", database);
+                    "The primary shard of database '%s' changed during the operation. Retry the operation.", database);
         }
         track(row, chunks, details);
     }
@@ -158,7 +159,8 @@ public final class CollectionChanges {
         return catalog.locked(namespace, () -> {
             Placement placement = catalog.load(namespace)
                     .filter(found -> found.generation().equals(generation))
-                    .orElseThrow(() -> STALE_CONFIG.because("'%s' was sharded anew or dropped meanwhile", namespace));
+                    .orElseThrow(() ->
+                            STALE_CONFIG.because("'%s' was resharded or dropped during the operation", namespace));
             return placement.table().shards().stream().sorted().toList();
         });
     }
@@ -229,7 +231,8 @@ public final class CollectionChanges {
     public void close(String name, boolean closed) {
         catalog.lockedDatabase(name, () -> {
             DatabaseRow row = catalog.database(name)
-                    .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Database '%s' was dropped meanwhile", name));
+                    .orElseThrow(
+                            () -> NAMESPACE_NOT_FOUND.because("Database '%s' was dropped during the operation", name));
             if (row.closed() != closed) {
                 catalog.store()
                         .commit(List.of(new CatalogStore.Change.Put(
@@ -248,7 +251,8 @@ public final class CollectionChanges {
     public DatabaseRow movePrimary(String name, ShardId to, Map<Namespace, UUID> moved) {
         return catalog.lockedDatabase(name, () -> {
             DatabaseRow old = catalog.database(name)
-                    .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Database '%s' was dropped meanwhile", name));
+                    .orElseThrow(
+                            () -> NAMESPACE_NOT_FOUND.because("Database '%s' was dropped during the operation", name));
             DatabaseRow row = old.primary().equals(to)
                     ? old.closed(false)
                     : new DatabaseRow(name, to, old.uuid(), old.timestamp(), old.lastMod() + 1);
@@ -295,7 +299,7 @@ public final class CollectionChanges {
                     .append("ns", new BsonString(namespace.database()));
             if (catalog.store().get(ShapeChanges.COORDINATORS, move).isPresent()) {
                 throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                        "Database '%s' is getting another primary shard; ask again when it has", namespace.database());
+                        "movePrimary is in progress for database '%s'. Retry when it finishes.", namespace.database());
             }
             List<CatalogStore.Change> changes = forgotten(existing.get());
             changes.add(
@@ -334,7 +338,8 @@ public final class CollectionChanges {
         catalog.locked(namespace, () -> {
             Placement old = catalog.require(namespace);
             if (!old.row().uuid().equals(uuid)) {
-                throw CONFLICTING_OPERATION_IN_PROGRESS.because("Collection '%s' was made anew meanwhile", namespace);
+                throw CONFLICTING_OPERATION_IN_PROGRESS.because(
+                        "Collection '%s' was recreated during the operation", namespace);
             }
             if (old.row().generation().equals(generation)) {
                 return null;
@@ -380,7 +385,8 @@ public final class CollectionChanges {
         return catalog.locked(namespace, () -> {
             Placement old = catalog.require(namespace);
             if (!old.row().uuid().equals(uuid)) {
-                throw CONFLICTING_OPERATION_IN_PROGRESS.because("Collection '%s' was made anew meanwhile", namespace);
+                throw CONFLICTING_OPERATION_IN_PROGRESS.because(
+                        "Collection '%s' was recreated during the operation", namespace);
             }
             if (!isOn(old, shard)) {
                 return false;

@@ -128,7 +128,7 @@ public final class MemberStore implements CatalogStore {
     public void checkPresent() {
         long known = member.clock().configTime().getValue();
         if (Long.compareUnsigned(member.clock().operationTime().getValue(), known) < 0) {
-            throw NOT_WRITABLE_PRIMARY.because("another config server has been primary since");
+            throw NOT_WRITABLE_PRIMARY.because("This config server is no longer primary");
         }
     }
 

@@ -91,22 +91,22 @@ public final class MovePlans {
                             .filter(Reshardings::isMarked)
                             .isPresent()) {
                         throw RESHARD_COLLECTION_IN_PROGRESS.because(
-                                "'%s' is being resharded; its chunks stay where they are until that has ended",
-                                namespace);
+                                "Cannot migrate chunks of '%s' while it is being resharded", namespace);
                     }
                     boolean allowed = catalog.collection(namespace)
                             .map(CollectionRow::mayMove)
                             .orElse(true);
                     if (!allowed) {
                         throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                                "Moves of '%s' are switched off; sh.enableMigrations(\"%s\") switches them on",
+                                "Migrations of '%s' are disabled. Enable them with sh.enableMigrations(\"%s\").",
                                 namespace, namespace);
                     }
                     ShapeChanges.refuseDuring(catalog.store(), namespace);
                     for (MovePlan plan : all()) {
                         if (plan.from().equals(from) || plan.to().equals(to)) {
                             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                                    "A chunk of '%s' is on the move from '%s' to '%s'; a shard gives one at a time and takes one at a time. Try again when it has arrived",
+                                    "A chunk of '%s' is migrating from '%s' to '%s', and a shard can donate and receive only "
+                                            + "one at a time. Retry when the migration finishes.",
                                     plan.namespace(), plan.from(), plan.to());
                         }
                     }
@@ -154,7 +154,7 @@ public final class MovePlans {
             }
             Optional<Placement> placement = catalog.placement(plan.namespace());
             if (placement.isEmpty() || !placement.get().generation().equals(plan.generation())) {
-                return abort(plan, "the collection was made anew or dropped");
+                return abort(plan, "the collection was recreated or dropped");
             }
             List<ChunkRow> rows = placement.get().in(range(placement.get().row().key(), plan.min(), plan.max()));
             if (rows.stream().anyMatch(row -> !row.shard().equals(plan.from()))) {
@@ -298,6 +298,6 @@ public final class MovePlans {
     }
 
     private MovePlan require(UUID id) {
-        return get(id).orElseThrow(() -> NO_SUCH_KEY.because("There is no plan %s; it was finished or never was", id));
+        return get(id).orElseThrow(() -> NO_SUCH_KEY.because("Migration %s has finished or does not exist", id));
     }
 }

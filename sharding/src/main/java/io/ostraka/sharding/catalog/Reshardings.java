@@ -61,7 +61,7 @@ public final class Reshardings {
     static void refuseUntilPlaced(CatalogStore store, CollectionRow row) {
         if (isTakingPlace(store, row)) {
             throw RESHARD_COLLECTION_IN_PROGRESS.because(
-                    "A copy of '%s' is taking its place; ask again when it has", row.namespace());
+                    "Resharding of '%s' is committing. Retry when it finishes.", row.namespace());
         }
     }
 
@@ -69,7 +69,7 @@ public final class Reshardings {
     static void refuseDuring(CatalogStore store, CollectionRow row) {
         if (isMarked(row)) {
             throw RESHARD_COLLECTION_IN_PROGRESS.because(
-                    "'%s' is being resharded or moved; ask again when that has ended", row.namespace());
+                    "'%s' is being resharded or moved. Retry when that finishes.", row.namespace());
         }
         refuseUntilPlaced(store, row);
     }
@@ -105,13 +105,14 @@ public final class Reshardings {
                     .filter(found -> found.uuid().equals(plan.uuid())
                             && found.generation().equals(plan.generation()))
                     .orElseThrow(() -> CONFLICTING_OPERATION_IN_PROGRESS.because(
-                            "Collection '%s' was dropped or made anew meanwhile; ask again", plan.namespace()));
+                            "Collection '%s' was dropped or recreated during the operation. Retry the operation.",
+                            plan.namespace()));
             Optional<UUID> other = of(row);
             if (other.isPresent()) {
                 if (other.get().equals(plan.id())) {
                     return null;
                 }
-                throw RESHARD_COLLECTION_IN_PROGRESS.because("'%s' is being resharded already", plan.namespace());
+                throw RESHARD_COLLECTION_IN_PROGRESS.because("'%s' is already being resharded", plan.namespace());
             }
             ShapeChanges.refuseDuring(catalog.store(), plan.namespace());
             BsonDocument stored = row.document().clone();
@@ -182,7 +183,7 @@ public final class Reshardings {
             }
             if (row(plan).isEmpty()) {
                 throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                        "Collection '%s' was dropped or made anew while it was resharded", plan.namespace());
+                        "Collection '%s' was dropped or recreated while it was resharded", plan.namespace());
             }
             Placement old = catalog.require(plan.namespace());
             old.rows().stream()
@@ -191,7 +192,7 @@ public final class Reshardings {
                     .findFirst()
                     .ifPresent(forgotten -> {
                         throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                                "Shard '%s' has documents of '%s' and did not know it when the copy began; try again",
+                                "Shard '%s' had stale metadata for '%s' when resharding started. Retry the operation.",
                                 forgotten, plan.namespace());
                     });
             CollectionRow next = row.get().resharded(plan, catalog.clock().wallMillis());

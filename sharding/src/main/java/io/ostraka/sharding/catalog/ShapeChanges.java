@@ -27,7 +27,7 @@ public final class ShapeChanges {
     static void refuseDuring(CatalogStore store, Namespace namespace) {
         if (store.get(COORDINATORS, id(namespace)).isPresent()) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                    "The indexes or options of '%s' are being changed; try again when that has ended", namespace);
+                    "The indexes or options of '%s' are being changed. Retry when that finishes.", namespace);
         }
     }
 }

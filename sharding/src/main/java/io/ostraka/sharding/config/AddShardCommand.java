@@ -72,7 +72,7 @@ final class AddShardCommand implements Command<AddShardCommand.Request> {
     @Override
     public Request parse(Fields fields) {
         if (fields.has("maxSize")) {
-            throw INVALID_OPTIONS.because("maxSize is no option of addShard any more");
+            throw INVALID_OPTIONS.because("addShard no longer supports maxSize");
         }
         String target = fields.ownString();
         int slash = target.indexOf('/');
@@ -80,7 +80,7 @@ final class AddShardCommand implements Command<AddShardCommand.Request> {
         for (String host : hosts) {
             if (host.isEmpty() || host.indexOf(':') <= 0) {
                 throw ErrorCode.FAILED_TO_PARSE.because(
-                        "'%s' is no address of a shard; write it as set/host:port,host:port", target);
+                        "Invalid shard address '%s'; expected set/host:port,host:port", target);
             }
         }
         return new Request(slash < 0 ? "" : target.substring(0, slash), hosts, fields.string("name"));
@@ -98,17 +98,17 @@ final class AddShardCommand implements Command<AddShardCommand.Request> {
         }
         if (hello.containsKey("isreplicaset")) {
             throw OPERATION_FAILED.because(
-                    "%s is in no replica set yet; connect to it and run rs.initiate(), then add it",
+                    "%s is not initialized. Connect to it and run rs.initiate(), then retry addShard.",
                     request.hosts.getFirst());
         }
         if (set.isEmpty()) {
             throw OPERATION_FAILED.because(
-                    "%s is no member of a replica set; start it with --shardsvr --replSet NAME",
+                    "%s is not a replica set member; start it with --shardsvr --replSet NAME",
                     request.hosts.getFirst());
         }
         if (!request.set.isEmpty() && !request.set.equals(set)) {
             throw OPERATION_FAILED.because(
-                    "%s is a member of set '%s', not of '%s'", request.hosts.getFirst(), set, request.set);
+                    "%s is a member of replica set '%s', not of '%s'", request.hosts.getFirst(), set, request.set);
         }
         List<String> hosts = new ArrayList<>();
         for (BsonValue host : hello.getArray("hosts", new BsonArray())) {
@@ -117,14 +117,15 @@ final class AddShardCommand implements Command<AddShardCommand.Request> {
         for (String named : request.hosts) {
             if (!hosts.contains(named) && !isOf(set, named, operation)) {
                 throw OPERATION_FAILED.because(
-                        "%s is no member of set '%s', whose members are %s; name them as the set does",
+                        "%s is not a member of replica set '%s'. Use the host names in its configuration: %s",
                         named, set, String.join(", ", hosts));
             }
         }
         ShardId id = new ShardId(request.name.orElse(set));
         if (id.equals(ShardId.CONFIG)) {
             throw ILLEGAL_OPERATION.because(
-                    "A shard cannot be called 'config'; the config servers become one by transitionFromDedicatedConfigServer");
+                    "The shard name 'config' is reserved. To use the config servers as a shard, run "
+                            + "transitionFromDedicatedConfigServer.");
         }
         add(new Joining(id, set, hosts, primary(hello, hosts)), operation);
         return RawDocument.of(new BsonDocument("shardAdded", new BsonString(id.name())));
@@ -173,10 +174,12 @@ final class AddShardCommand implements Command<AddShardCommand.Request> {
         Void unused = services.driver().whileStill(SHARDS, operation.deadline(), () -> {
             for (ShardRow other : services.catalog().shards()) {
                 if (other.id().equals(joining.id) && !other.set().equals(joining.set)) {
-                    throw ILLEGAL_OPERATION.because("Shard '%s' exists and is set '%s'", joining.id, other.set());
+                    throw ILLEGAL_OPERATION.because(
+                            "Shard '%s' already exists with replica set '%s'", joining.id, other.set());
                 }
                 if (other.set().equals(joining.set) && !other.id().equals(joining.id)) {
-                    throw ILLEGAL_OPERATION.because("Set '%s' is shard '%s' already", joining.set, other.id());
+                    throw ILLEGAL_OPERATION.because(
+                            "Replica set '%s' was already added as shard '%s'", joining.set, other.id());
                 }
             }
             Optional<ShardRow> existing = services.catalog().shards().stream()
@@ -222,7 +225,7 @@ final class AddShardCommand implements Command<AddShardCommand.Request> {
         } catch (CommandException refused) {
             if (refused.code() == ErrorCode.COMMAND_NOT_FOUND) {
                 throw OPERATION_FAILED.because(
-                        "%s was not started as a shard; start the members of set '%s' with --shardsvr",
+                        "%s was not started as a shard; start the members of replica set '%s' with --shardsvr",
                         joining.primary, joining.set);
             }
             throw refused;
@@ -237,7 +240,8 @@ final class AddShardCommand implements Command<AddShardCommand.Request> {
                     .findFirst()
                     .ifPresent(row -> {
                         throw OPERATION_FAILED.because(
-                                "Set '%s' has a database '%s', and shard '%s' has '%s'; drop one of them first",
+                                "Cannot add replica set '%s': it has database '%s', and shard '%s' already has '%s'. Drop"
+                                        + " one of them first.",
                                 joining.set, database, row.primary(), row.name());
                     });
             DatabaseRow row = new DatabaseRow(

@@ -2,6 +2,7 @@ package io.ostraka.sharding.config;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Bell;
 import io.ostraka.sharding.balancer.BalancerPolicy;
@@ -115,7 +116,7 @@ public final class Balancer implements AutoCloseable {
                     hindrance = "";
                 }
             } catch (RuntimeException e) {
-                LOG.info("a round of the balancer failed: {}", e.getMessage());
+                LogEvent.log(LOG.atInfo(), 20_000_043, "Balancer round failed: {reason}", e.getMessage());
                 hindrance = String.valueOf(e.getMessage());
                 note(0, 0, 0, hindrance);
             } finally {

@@ -66,8 +66,7 @@ final class BalancerCommands {
         services.settings().switchBalancer(false);
         services.log("balancer.stop", "", new BsonDocument());
         if (!balancer.awaitNoRound(operation.deadline().atMost(ROUND_MILLIS).nanosLeft())) {
-            throw MAX_TIME_MS_EXPIRED.because(
-                    "The balancer is switched off, but the round that runs has not ended in time");
+            throw MAX_TIME_MS_EXPIRED.because("The balancer is disabled, but waiting for its current round timed out");
         }
         return new BsonDocument();
     }
@@ -108,20 +107,20 @@ final class BalancerCommands {
     /** Why nothing is done about it, if nothing is. */
     private Optional<String> obstacle(ClusterState.Collection collection, BalancerPolicy.Reason reason) {
         if (!services.settings().balancerOn()) {
-            return Optional.of("the balancer is switched off: sh.startBalancer()");
+            return Optional.of("the balancer is disabled; run sh.startBalancer()");
         }
         if (!services.settings().inWindow(services.clock().wallMillis())) {
-            return Optional.of("the balancer waits for its active window");
+            return Optional.of("the balancer is outside its active window");
         }
         if (!collection.mayLeave()) {
-            return Optional.of("its chunks may not move now: sh.enableMigrations(), or the end of a resharding");
+            return Optional.of("migrations are disabled; run sh.enableMigrations(), or wait for resharding to finish");
         }
         if (!collection.mayMove() && reason != BalancerPolicy.Reason.DRAINING) {
-            return Optional.of("balancing is switched off for it: sh.enableBalancing()");
+            return Optional.of("balancing is disabled for the collection; run sh.enableBalancing()");
         }
         return collection.table().shards().stream()
                 .flatMap(shard -> moves.lastFailure(shard).stream())
                 .findFirst()
-                .map(why -> "the last move was given up: " + why);
+                .map(why -> "the last migration was aborted: " + why);
     }
 }

@@ -73,8 +73,8 @@ final class ChangeCollectionCommand {
         CollectionRow row = services.catalog()
                 .collection(request.namespace)
                 .filter(found -> found.generation().equals(request.generation))
-                .orElseThrow(
-                        () -> STALE_CONFIG.because("'%s' was sharded anew or dropped meanwhile", request.namespace));
+                .orElseThrow(() ->
+                        STALE_CONFIG.because("'%s' was resharded or dropped during the operation", request.namespace));
         if (request.command.get(CollectionUuid.FIELD) instanceof BsonBinary uuid) {
             Existing.checkUuid(services, request.namespace, Optional.of(uuid.asUuid()), operation);
         }

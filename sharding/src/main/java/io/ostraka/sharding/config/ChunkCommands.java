@@ -173,7 +173,7 @@ final class ChunkCommands {
         if (!Arrays.equals(row.range().min(), min) || !Arrays.equals(row.range().max(), max)) {
             throw (withoutKey == CLEAR_JUMBO_FIND_WITHOUT_KEY ? CLEAR_JUMBO_NO_SUCH_CHUNK : BAD_VALUE)
                     .because(
-                            "'%s' has no chunk with bounds %s and %s; the one there goes from %s to %s",
+                            "'%s' has no chunk with bounds %s and %s; the chunk at that position spans %s to %s",
                             namespace,
                             target.bounds.get(0).toJson(),
                             target.bounds.get(1).toJson(),
@@ -187,7 +187,8 @@ final class ChunkCommands {
     private ChunkRow holding(Namespace namespace, byte[] key) {
         if (Arrays.equals(key, key(namespace).highest())) {
             throw BAD_VALUE.because(
-                    "No chunk of '%s' holds MaxKey in all fields of the shard key: it is the upper end of the last one",
+                    "No chunk of '%s' contains MaxKey in all shard key fields: it is the exclusive upper "
+                            + "bound of the last chunk",
                     namespace);
         }
         return services.catalog()

@@ -92,10 +92,11 @@ final class ChunkMoves {
         MoveRunner.Outcome outcome = operation.await(
                 running,
                 operation.deadline().nanosLeft(),
-                () -> MAX_TIME_MS_EXPIRED.because("operation exceeded time limit; the move goes on"));
+                () -> MAX_TIME_MS_EXPIRED.because(
+                        "operation exceeded time limit; the migration continues in the background"));
         if (outcome.decision() == Decision.ABORTED) {
             throw OPERATION_FAILED.because(
-                    "The move of %s from '%s' to '%s' was given up: %s",
+                    "The migration of %s from '%s' to '%s' was aborted: %s",
                     namespace, plan.get().from(), to, outcome.reason());
         }
     }

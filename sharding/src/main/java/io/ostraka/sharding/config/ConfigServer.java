@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHAN
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
@@ -134,7 +135,7 @@ public final class ConfigServer implements AutoCloseable {
         try {
             threads.execute(task);
         } catch (RejectedExecutionException closed) {
-            throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because("this config server leads no more");
+            throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because("The config server primary stepped down");
         }
     }
 
@@ -203,7 +204,12 @@ public final class ConfigServer implements AutoCloseable {
                         services.shards().call(shard.id(), join, Deadline.in(parts.clock(), TELLS_MILLIS));
             } catch (CommandException notNow) {
                 untilClosed.checkAlive();
-                LOG.info("shard {} was not told where the config servers are: {}", shard.id(), notNow.getMessage());
+                LogEvent.log(
+                        LOG.atInfo(),
+                        20_000_044,
+                        "Cannot send the config server addresses to shard {shard}: {reason}",
+                        shard.id(),
+                        notNow.getMessage());
                 all = false;
             }
         }
@@ -273,7 +279,7 @@ public final class ConfigServer implements AutoCloseable {
     /** Stops; what runs stays stored for the next leader. */
     @Override
     public void close() {
-        untilClosed.kill(INTERRUPTED_AT_SHUTDOWN.because("this config server leads no more"));
+        untilClosed.kill(INTERRUPTED_AT_SHUTDOWN.because("The config server primary stepped down"));
         balancer.close();
         services.moves().close();
         services.driver().close();

@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.RESHARD_COLLECTION_IN_PROGRESS;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
@@ -79,8 +80,9 @@ final class Copies {
         }
         if (!running.get().equals(body)) {
             throw RESHARD_COLLECTION_IN_PROGRESS.because(
-                    "'%s' is being resharded or moved in another way; wait for its end, or abort it with "
-                            + "sh.abortReshardCollection, sh.abortMoveCollection or sh.abortUnshardCollection",
+                    "'%s' is already being resharded or moved with different options. Wait for that to "
+                            + "finish, or run sh.abortReshardCollection, sh.abortMoveCollection or "
+                            + "sh.abortUnshardCollection.",
                     namespace);
         }
         return Optional.of(services.driver().join(id(namespace), operation.deadline()));
@@ -127,7 +129,7 @@ final class Copies {
             }
             return;
         }
-        throw RESHARD_COLLECTION_COMMITTED.because("The %s of '%s' was committed already", purpose.word(), namespace);
+        throw RESHARD_COLLECTION_COMMITTED.because("The %s of '%s' was already committed", purpose.word(), namespace);
     }
 
     private void ask(Namespace namespace, Purpose purpose, Reshardings.Ask ask) {
@@ -142,7 +144,7 @@ final class Copies {
                 throw none;
             }
             throw RESHARD_COLLECTION_COMMITTED.because(
-                    "The %s of '%s' is at its end already", purpose.word(), namespace);
+                    "The %s of '%s' is already finishing", purpose.word(), namespace);
         }
     }
 
@@ -155,7 +157,8 @@ final class Copies {
     void cleanUp(Namespace namespace) {
         if (services.driver().running(id(namespace)).isPresent()) {
             throw RESHARD_COLLECTION_IN_PROGRESS.because(
-                    "'%s' is being copied; abort that with sh.abortReshardCollection and there is nothing to clean up",
+                    "Cannot clean up '%s' while it is being resharded. Run sh.abortReshardCollection, which "
+                            + "also cleans up.",
                     namespace);
         }
         services.reshardings().unmark(namespace);
@@ -177,7 +180,12 @@ final class Copies {
                 BsonDocument unused = services.driver().join(id(namespace), operation.deadline());
             } catch (CommandException ended) {
                 operation.checkAlive();
-                LOG.info("the copying of {} has ended: {}", namespace, ended.getMessage());
+                LogEvent.log(
+                        LOG.atInfo(),
+                        20_000_045,
+                        "Resharding or moving {namespace} stopped: {reason}",
+                        namespace,
+                        ended.getMessage());
             }
         }
     }

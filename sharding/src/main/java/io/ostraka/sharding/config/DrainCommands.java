@@ -101,7 +101,7 @@ final class DrainCommands {
                 transitions.leaves();
             }
             return told("draining started successfully", "started", id)
-                    .append("note", new BsonString("ask again to see what is left" + draining.obstacle(id)))
+                    .append("note", new BsonString("run the command again to check progress" + draining.obstacle(id)))
                     .append("dbsToMove", Draining.names(draining.databases(id)));
         }
         Draining.Left left = draining.left(id, operation);
@@ -127,12 +127,12 @@ final class DrainCommands {
 
     private void commit(ShardId id, Operation operation) {
         if (!services.catalog().shard(id).draining()) {
-            throw ILLEGAL_OPERATION.because("Shard '%s' is not draining; begin with startShardDraining", id);
+            throw ILLEGAL_OPERATION.because("Shard '%s' is not draining; run startShardDraining first", id);
         }
         Draining.Left left = draining.left(id, operation);
         if (!left.isNothing()) {
             throw ILLEGAL_OPERATION.because(
-                    "Shard '%s' still has %s; wait until shardDrainingStatus says that nothing is left",
+                    "Shard '%s' still has %s. Wait until shardDrainingStatus reports that draining is complete.",
                     id, left.remaining().toJson());
         }
         draining.complete(id, operation);

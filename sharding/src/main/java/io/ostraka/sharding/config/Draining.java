@@ -26,8 +26,8 @@ import org.bson.BsonString;
  */
 final class Draining {
     private static final String NOTE =
-            "the balancer moves everything away; databases in dbsToMove come last, and can be "
-                    + "moved at once with movePrimary, or dropped";
+            "The balancer migrates all data. Databases in dbsToMove are moved last; use movePrimary "
+                    + "to move them sooner.";
 
     private final ConfigServices services;
     private final ChunkMoves moves;
@@ -63,7 +63,8 @@ final class Draining {
                     .isPresent();
             if (has && others.stream().noneMatch(other -> other.zones().contains(zone))) {
                 throw ZONE_STILL_IN_USE.because(
-                        "Shard '%s' is the last one of zone '%s', which has ranges; put another shard into it with sh.addShardToZone, or take the ranges out",
+                        "Cannot remove shard '%s': it is the last shard of zone '%s', which has ranges. Add a "
+                                + "shard with sh.addShardToZone, or remove the ranges.",
                         id, zone);
             }
         }
@@ -156,7 +157,7 @@ final class Draining {
                 jumbo += here.stream().filter(ChunkRow::jumbo).count();
             }
             if (!row.mayMove()) {
-                held.add(row.namespace() + " (its migrations are switched off, or it is being resharded)");
+                held.add(row.namespace() + " (its migrations are disabled, or it is being resharded)");
             }
         }
         long underway = services.plans().all().stream()
@@ -184,16 +185,16 @@ final class Draining {
     /** Why nothing moves, if nothing does. */
     String obstacle(ShardId id) {
         if (!services.settings().balancerOn()) {
-            return "; the balancer is switched off, and nothing moves until sh.startBalancer()";
+            return "; the balancer is disabled, so draining waits for sh.startBalancer()";
         }
         if (!services.settings().inWindow(services.clock().wallMillis())) {
-            return "; the balancer waits for its active window";
+            return "; the balancer is outside its active window";
         }
         return services.moves()
                 .waitsFor(id)
-                .map(why -> "; the move away from it waits: " + why)
-                .or(() -> balancer.hindrance().map(why -> "; the balancer cannot go on: " + why))
-                .or(() -> moves.lastFailure(id).map(why -> "; the last move away from it was given up: " + why))
+                .map(why -> "; a migration from this shard is waiting: " + why)
+                .or(() -> balancer.hindrance().map(why -> "; the balancer cannot continue: " + why))
+                .or(() -> moves.lastFailure(id).map(why -> "; the last migration from this shard was aborted: " + why))
                 .orElse("");
     }
 

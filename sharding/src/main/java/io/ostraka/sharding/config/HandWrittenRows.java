@@ -79,7 +79,8 @@ final class HandWrittenRows {
                     && row.isString("tag")
                     && Set.of("_id", "ns", "min", "max", "tag").containsAll(row.keySet());
             if (!shaped) {
-                throw BAD_VALUE.because("a row of config.tags is {ns: \"db.coll\", min: {…}, max: {…}, tag: \"zone\"}");
+                throw BAD_VALUE.because(
+                        "A config.tags document must have the form {ns: \"db.coll\", min: {…}, max: {…}, tag: \"zone\"}");
             }
             ranges.check(
                     row,

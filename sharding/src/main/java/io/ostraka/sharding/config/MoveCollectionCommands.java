@@ -129,7 +129,7 @@ final class MoveCollectionCommands {
             return new BsonDocument();
         }
         if (!row.get().isUnsplittable()) {
-            throw ILLEGAL_OPERATION.because("'%s' is sharded; unshardCollection makes it one that is not", namespace);
+            throw ILLEGAL_OPERATION.because("'%s' is sharded; run unshardCollection first", namespace);
         }
         Set<ShardId> shards =
                 services.catalog().table(namespace).map(RoutingTable::shards).orElse(Set.of());
@@ -146,7 +146,7 @@ final class MoveCollectionCommands {
         Optional<CollectionRow> row = services.catalog().collection(namespace);
         if (row.isPresent() && !row.get().isUnsplittable()) {
             throw NAMESPACE_NOT_FOUND.because(
-                    "'%s' is sharded; its chunks are moved with moveChunk, or all of it with unshardCollection",
+                    "Cannot run moveCollection on sharded collection '%s'. Use moveChunk or unshardCollection.",
                     namespace);
         }
         if (row.isPresent()) {
@@ -158,7 +158,8 @@ final class MoveCollectionCommands {
         track(services, namespace, database.primary(), operation);
         return services.catalog()
                 .collection(namespace)
-                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Collection '%s' was dropped meanwhile", namespace));
+                .orElseThrow(() ->
+                        NAMESPACE_NOT_FOUND.because("Collection '%s' was dropped during the operation", namespace));
     }
 
     /** Begins to track a collection that exists on a shard as one that is never split. */
@@ -167,7 +168,7 @@ final class MoveCollectionCommands {
                 services.shards().call(shard, untracked(services, namespace.database()), operation.deadline());
         if (names(there, "views", namespace)) {
             throw COMMAND_NOT_SUPPORTED_ON_VIEW.because(
-                    "'%s' is a view: it has no documents to move, and goes with its database", namespace);
+                    "Cannot move view '%s'. Views move with their database; use movePrimary.", namespace);
         }
         if (!names(there, "collections", namespace)) {
             throw NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist", namespace);

@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHAN
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.sharding.catalog.ClusterCatalog;
@@ -90,7 +91,12 @@ public final class MoveRunner implements AutoCloseable {
     /** Goes on with the plans another leader left. */
     public void resume() {
         for (MovePlan plan : plans.all()) {
-            LOG.info("going on with the move {} of {}", plan.id(), plan.namespace());
+            LogEvent.log(
+                    LOG.atInfo(),
+                    20_000_047,
+                    "Resuming migration {operationId} of {namespace}",
+                    plan.id(),
+                    plan.namespace());
             CompletableFuture<Outcome> ignored = run(plan);
         }
     }
@@ -113,7 +119,13 @@ public final class MoveRunner implements AutoCloseable {
                 waits.remove(plan.from());
             } catch (CommandException e) {
                 waits.put(plan.from(), e.getMessage());
-                LOG.info("the move {} of {} waits: {}", plan.id(), plan.namespace(), e.getMessage());
+                LogEvent.log(
+                        LOG.atInfo(),
+                        20_000_046,
+                        "Migration {operationId} of {namespace} is waiting: {reason}",
+                        plan.id(),
+                        plan.namespace(),
+                        e.getMessage());
                 pause();
             }
         }
@@ -123,7 +135,7 @@ public final class MoveRunner implements AutoCloseable {
     private Outcome attempt(MovePlan plan) {
         if (plans.get(plan.id()).isEmpty()) {
             // Somebody who joined late asks for a plan that has ended: its donor must not begin it anew.
-            return new Outcome(Decision.ABORTED, "the move had ended already");
+            return new Outcome(Decision.ABORTED, "the migration had already finished");
         }
         BsonDocument command = new BsonDocument(
                         "_shardsvrMoveRange", new BsonString(plan.namespace().toString()))
@@ -143,7 +155,7 @@ public final class MoveRunner implements AutoCloseable {
             reason = e.getMessage();
             plans.settle(plan.id(), reason);
         }
-        Decision decision = plans.settle(plan.id(), "the donor ended without a decision");
+        Decision decision = plans.settle(plan.id(), "the donor stopped without committing or aborting");
         if (decision == Decision.ABORTED) {
             shards.call(
                     plan.to(),
@@ -171,11 +183,12 @@ public final class MoveRunner implements AutoCloseable {
         try {
             if (clock.await(closed, TimeUnit.MILLISECONDS.toNanos(limits.pauseMillis))) {
                 throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
-                        "this process leads no more; the next leader goes on");
+                        "The config server primary stepped down. The new primary will resume the operation.");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because("interrupted; the next leader goes on");
+            throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
+                    "The operation was interrupted. The next config server primary will resume it.");
         }
     }
 

@@ -80,7 +80,8 @@ final class PrimaryMoves implements Jobs {
             }
         }
         throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                "Collections of '%s' are made faster than they are moved; ask again", database);
+                "movePrimary cannot finish: collections in '%s' are created faster than they are moved. Retry later.",
+                database);
     }
 
     /**
@@ -126,7 +127,8 @@ final class PrimaryMoves implements Jobs {
     private DatabaseRow row(String database) {
         return services.catalog()
                 .database(database)
-                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Database '%s' was dropped meanwhile", database));
+                .orElseThrow(
+                        () -> NAMESPACE_NOT_FOUND.because("Database '%s' was dropped during the operation", database));
     }
 
     /** The untracked collections of a database on a shard. */

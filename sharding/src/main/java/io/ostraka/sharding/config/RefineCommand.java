@@ -59,7 +59,8 @@ final class RefineCommand implements Command<RefineCommand.Request> {
         CollectionRow row = Existing.sharded(services, request.namespace, operation);
         if (!row.key().isSupportedBy(request.key.pattern())) {
             throw INVALID_OPTIONS.because(
-                    "refineCollectionShardKey shard key %s must extend the present one %s: the same fields first, in the same order",
+                    "refineCollectionShardKey shard key %s must extend the current key %s: the same fields "
+                            + "first, in the same order",
                     request.key, row.key());
         }
         ShardKey longer = request.key
@@ -91,7 +92,7 @@ final class RefineCommand implements Command<RefineCommand.Request> {
                                         .catalog()
                                         .table(request.namespace)
                                         .orElseThrow(() -> NAMESPACE_NOT_SHARDED.because(
-                                                "Collection '%s' was dropped meanwhile", request.namespace))
+                                                "Collection '%s' was dropped during the operation", request.namespace))
                                         .shards()
                                         .stream()
                                         .sorted()

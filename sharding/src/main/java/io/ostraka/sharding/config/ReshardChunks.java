@@ -63,7 +63,7 @@ final class ReshardChunks {
                     .filter(shard -> shard.containsKey("min") && shard.containsKey("max"))
                     .count();
             if (ranged != 0 && ranged != shards.size()) {
-                throw INVALID_OPTIONS.because("Either all shards of shardDistribution have min and max, or none");
+                throw INVALID_OPTIONS.because("Specify min and max for all entries of shardDistribution, or for none");
             }
             return new Wanted(key, chunks, fields.wholeNumber("numSamplesPerChunk", SAMPLES_PER_CHUNK), zones, shards);
         }
@@ -111,7 +111,7 @@ final class ReshardChunks {
         boolean sameKey = row.key().pattern().equals(wanted.key.pattern());
         if (wanted.zones.isEmpty() && !present.isEmpty() && !sameKey) {
             throw BAD_VALUE.because(
-                    "'%s' has zones: say in 'zones' which ranges of the new key they have, or [] for none",
+                    "'%s' has zones. Specify their ranges for the new key in 'zones', or pass [] to remove them.",
                     row.namespace());
         }
         zones = wanted.zones
@@ -160,7 +160,7 @@ final class ReshardChunks {
         List<ReshardPlan.Part> parts = Distribution.of(wanted.key, chunks, samples, homes(), allowed());
         if (wanted.chunks > 0 && parts.size() < wanted.chunks) {
             throw TOO_FEW_SPLIT_POINTS.because(
-                    "The shard key %s has too few different values for %d chunks; ask for at most %d with numInitialChunks",
+                    "Shard key %s has too few distinct values for %d chunks. Set numInitialChunks to at most %d.",
                     wanted.key, wanted.chunks, parts.size());
         }
         return parts;
@@ -183,7 +183,7 @@ final class ReshardChunks {
                 KeyRange range = Zones.range(wanted.key, shard);
                 if (given.stream().anyMatch(range::overlaps)) {
                     throw RANGE_OVERLAP_CONFLICT.because(
-                            "shardDistribution gives the keys from %s to %s to two shards",
+                            "shardDistribution assigns the range from %s to %s to two shards",
                             shard.getDocument("min").toJson(),
                             shard.getDocument("max").toJson());
                 }
@@ -218,8 +218,8 @@ final class ReshardChunks {
         List<Distribution.Sample> samples = new ArrayList<>();
         Set<ShardId> owners = services.catalog()
                 .table(row.namespace())
-                .orElseThrow(
-                        () -> NAMESPACE_NOT_SHARDED.because("Collection '%s' was dropped meanwhile", row.namespace()))
+                .orElseThrow(() -> NAMESPACE_NOT_SHARDED.because(
+                        "Collection '%s' was dropped during the operation", row.namespace()))
                 .shards();
         for (ShardId shard : owners) {
             BsonDocument reply = services.shards()

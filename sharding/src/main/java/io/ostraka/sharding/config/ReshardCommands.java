@@ -92,7 +92,7 @@ final class ReshardCommands {
     private static Request request(Fields fields) {
         Namespace namespace = Namespace.parse(fields.ownString());
         if (fields.bool("unique", false)) {
-            throw BAD_VALUE.because("A resharded collection cannot have a unique shard key; leave out unique");
+            throw BAD_VALUE.because("A resharded collection cannot have a unique shard key; omit unique");
         }
         Optional<BsonDocument> collation = fields.document("collation").map(found -> found.toBson());
         if (collation.isPresent()

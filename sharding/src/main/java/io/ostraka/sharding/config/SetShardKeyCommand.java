@@ -56,7 +56,8 @@ final class SetShardKeyCommand implements Command<SetShardKeyCommand.Request> {
         BsonDocument defaults = fields.requiredDocument("default").toBson();
         if (defaults.isEmpty()) {
             throw INVALID_OPTIONS.because(
-                    "default is empty; name a field of the key and what its absence counts as, or use shardCollection");
+                    "setShardKey requires a default for at least one key field. Use shardCollection for a key"
+                            + " without defaults.");
         }
         Optional<ShardKey> key = fields.document("key").map(ShardKey::parse);
         return new Request(
@@ -84,19 +85,19 @@ final class SetShardKeyCommand implements Command<SetShardKeyCommand.Request> {
         ShardKey wanted = row.key().withDefaults(request.defaults);
         if (request.key.isPresent() && !request.key.get().equals(wanted)) {
             throw ALREADY_INITIALIZED.because(
-                    "Collection '%s' is sharded already, by %s", request.namespace, row.key());
+                    "Collection '%s' is already sharded with key %s", request.namespace, row.key());
         }
         if (row.key().equals(wanted)) {
             return;
         }
         if (!row.key().defaults().isEmpty()) {
             throw INVALID_OPTIONS.because(
-                    "The shard key of '%s' has the defaults %s; they are given once",
+                    "The shard key of '%s' already has the defaults %s, which cannot be changed",
                     request.namespace, row.key().defaults().toJson());
         }
         if (row.unique()) {
             throw INVALID_OPTIONS.because(
-                    "The shard key of '%s' is unique; such a key takes no defaults", request.namespace);
+                    "The shard key of '%s' is unique and cannot have defaults", request.namespace);
         }
         BsonDocument body = new BsonDocument("key", wanted.pattern()).append("default", wanted.defaults());
         if (new Copies(services).joined(request.namespace, body, operation).isEmpty()) {

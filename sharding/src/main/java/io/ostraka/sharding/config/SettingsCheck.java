@@ -35,7 +35,7 @@ final class SettingsCheck {
                     "value",
                     new Form(
                             SettingsCheck::isChunkSize,
-                            "a whole number of megabytes from 1 to " + ClusterSettings.MAX_CHUNK_MEGABYTES)),
+                            "an integer of megabytes from 1 to " + ClusterSettings.MAX_CHUNK_MEGABYTES)),
             "autosplit",
             Map.of("enabled", SWITCH),
             "automerge",
@@ -70,12 +70,12 @@ final class SettingsCheck {
     static void check(BsonDocument row) {
         BsonValue id = row.get("_id");
         if (id == null || !id.isString()) {
-            throw BAD_VALUE.because("name the setting by its _id, as in {_id: \"chunksize\"}");
+            throw BAD_VALUE.because("Specify the setting's _id, as in {_id: \"chunksize\"}");
         }
         String name = id.asString().getValue();
         if (name.equals(ConcernDefaults.ID)) {
             throw COMMAND_NOT_SUPPORTED.because(
-                    "the default concerns are set with db.adminCommand({setDefaultRWConcern: 1, …}), not by hand");
+                    "Use setDefaultRWConcern to change the default read and write concerns");
         }
         Map<String, Form> fields = KNOWN.get(name);
         if (fields == null) {
@@ -86,7 +86,8 @@ final class SettingsCheck {
             Form form = fields.get(field);
             if (form == null && !field.equals("_id")) {
                 throw BAD_VALUE.because(
-                        "the setting '%s' has no field '%s'; it has %s", name, field, new TreeSet<>(fields.keySet()));
+                        "The setting '%s' has no field '%s'; valid fields are %s",
+                        name, field, new TreeSet<>(fields.keySet()));
             }
             if (form != null && !form.holds.test(value)) {
                 throw BAD_VALUE.because("'%s' of the setting '%s' must be %s", field, name, form.words);
@@ -101,7 +102,7 @@ final class SettingsCheck {
     private static void refuseSlip(String name) {
         for (String known : KNOWN.keySet()) {
             if (known.equalsIgnoreCase(name.replaceAll("[^A-Za-z]", ""))) {
-                throw BAD_VALUE.because("there is no setting '%s'; it is written '%s'", name, known);
+                throw BAD_VALUE.because("Unknown setting '%s'. Did you mean '%s'?", name, known);
             }
         }
     }

@@ -65,7 +65,8 @@ final class ShardCollectionCommand implements Command<ShardCollectionCommand.Req
         Request {
             if (presplit && !key.hasHashed()) {
                 throw INVALID_OPTIONS.because(
-                        "presplitHashedZones needs a shard key with a hashed field; without it the chunks lie in their zones anyway");
+                        "presplitHashedZones requires a shard key with a hashed field. Ranged keys are pre-split "
+                                + "by zone automatically.");
             }
             String name = namespace.toString();
             if (name.getBytes(StandardCharsets.UTF_8).length > Namespace.MAX_SHARDED_BYTES) {
@@ -85,11 +86,13 @@ final class ShardCollectionCommand implements Command<ShardCollectionCommand.Req
             }
             if (unique && !key.defaults().isEmpty()) {
                 throw INVALID_OPTIONS.because(
-                        "A shard key with defaults cannot be unique: documents without a field lie elsewhere than those that hold null, which a unique index takes for the same");
+                        "A shard key with defaults cannot be unique: a unique index treats missing and null as "
+                                + "equal, but they can be on different shards");
             }
             if (unique && key.hasHashed()) {
                 throw INVALID_OPTIONS.because(
-                        "A hashed shard key cannot be unique: several values have one hash. Make the key a range key, or leave out unique");
+                        "A hashed shard key cannot be unique. Omit 'unique' and create a unique index on the "
+                                + "field, or use a ranged key.");
             }
         }
     }
@@ -223,7 +226,8 @@ final class ShardCollectionCommand implements Command<ShardCollectionCommand.Req
     /** Another change of the collection may have ended while this one waited for it. */
     private void checkUntracked(Namespace namespace) {
         if (services.catalog().collection(namespace).isPresent()) {
-            throw CONFLICTING_OPERATION_IN_PROGRESS.because("'%s' was changed meanwhile; ask again", namespace);
+            throw CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "'%s' was changed during the operation. Retry the operation.", namespace);
         }
     }
 
@@ -237,7 +241,7 @@ final class ShardCollectionCommand implements Command<ShardCollectionCommand.Req
                 existing.get().key().equals(request.key) && existing.get().unique() == request.unique;
         if (!same) {
             throw ALREADY_INITIALIZED.because(
-                    "Collection '%s' is sharded already, with key %s%s",
+                    "Collection '%s' is already sharded, with key %s%s",
                     request.namespace, existing.get().key(), existing.get().unique() ? " unique" : "");
         }
         return Optional.of(
@@ -248,8 +252,8 @@ final class ShardCollectionCommand implements Command<ShardCollectionCommand.Req
     private void shardWhereItIs(Request request, CollectionRow row, Operation operation) {
         ShardId owner = services.catalog()
                 .table(request.namespace)
-                .orElseThrow(() ->
-                        CONFLICTING_OPERATION_IN_PROGRESS.because("'%s' was dropped meanwhile", request.namespace))
+                .orElseThrow(() -> CONFLICTING_OPERATION_IN_PROGRESS.because(
+                        "'%s' was dropped during the operation", request.namespace))
                 .shards()
                 .iterator()
                 .next();
@@ -272,7 +276,8 @@ final class ShardCollectionCommand implements Command<ShardCollectionCommand.Req
                                 services.ids().objectId(), services.store().tick()),
                         owner);
         if (!done) {
-            throw CONFLICTING_OPERATION_IN_PROGRESS.because("'%s' has moved meanwhile; ask again", request.namespace);
+            throw CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "'%s' has moved during the operation. Retry the operation.", request.namespace);
         }
         BsonDocument unusedRefreshed = services.shards()
                 .call(
@@ -286,7 +291,7 @@ final class ShardCollectionCommand implements Command<ShardCollectionCommand.Req
         List<BsonDocument> rows = zones.rows(request.namespace);
         if (request.presplit && rows.isEmpty()) {
             throw INVALID_OPTIONS.because(
-                    "presplitHashedZones needs zones on the collection, and '%s' has none: sh.updateZoneKeyRange makes them, also before a collection is there",
+                    "presplitHashedZones requires zones, but '%s' has none. Define them with sh.updateZoneKeyRange first.",
                     request.namespace);
         }
         List<Distribution.Home> homes = new ArrayList<>();
@@ -297,7 +302,8 @@ final class ShardCollectionCommand implements Command<ShardCollectionCommand.Req
                 throw ofOtherKey;
             }
             throw INVALID_OPTIONS.because(
-                    "A zone of '%s' has a range of another key than %s: %s. Take it out with sh.removeRangeFromZone, or shard by its fields",
+                    "A zone range of '%s' does not match shard key %s: %s. Remove it with "
+                            + "sh.removeRangeFromZone, or shard by its fields.",
                     request.namespace, request.key, ofOtherKey.getMessage());
         }
         if (request.presplit && !request.key.isHashed(0)) {
@@ -322,7 +328,8 @@ final class ShardCollectionCommand implements Command<ShardCollectionCommand.Req
         }
         if (!ends) {
             throw INVALID_OPTIONS.because(
-                    "presplitHashedZones needs ranges that hold all keys of the values they begin with: one of the fields before the hashed one must differ between %s and %s",
+                    "presplitHashedZones requires a field before the hashed field to differ between the zone "
+                            + "bounds %s and %s",
                     home.min().toJson(), home.max().toJson());
         }
     }

@@ -73,7 +73,7 @@ final class ZoneCommands {
     private static ShardRequest shardRequest(Fields fields) {
         String zone = fields.requiredString("zone");
         if (zone.isEmpty()) {
-            throw BAD_VALUE.because("A zone has a name that is not empty");
+            throw BAD_VALUE.because("The zone name cannot be empty");
         }
         return new ShardRequest(new ShardId(fields.ownString()), zone);
     }
@@ -110,7 +110,8 @@ final class ZoneCommands {
                         other -> !other.id().equals(shard.id()) && other.zones().contains(request.zone));
         if (!others && !zones.rowsOf(request.zone).isEmpty()) {
             throw ZONE_STILL_IN_USE.because(
-                    "Shard '%s' is the last one of zone '%s', which has ranges; take them out first with sh.removeRangeFromZone",
+                    "Shard '%s' is the last shard of zone '%s', which has ranges. Remove them first with "
+                            + "sh.removeRangeFromZone.",
                     shard.id(), request.zone);
         }
         tags.remove(zone);
@@ -159,7 +160,7 @@ final class ZoneCommands {
         if (services.catalog().shards().stream()
                 .noneMatch(shard -> shard.zones().contains(zone))) {
             throw ZONE_NOT_FOUND.because(
-                    "No shard belongs to zone '%s'; put one in it with sh.addShardToZone(shard, \"%s\")", zone, zone);
+                    "No shard belongs to zone '%s'; add one with sh.addShardToZone(shard, \"%s\")", zone, zone);
         }
     }
 

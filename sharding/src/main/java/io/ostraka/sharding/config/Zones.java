@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.CANNOT_CREATE_CHUNK_DISTRIBUTION;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
@@ -85,7 +86,7 @@ final class Zones {
                     .toList());
             if (of.isEmpty()) {
                 throw CANNOT_CREATE_CHUNK_DISTRIBUTION.because(
-                        "No shard belongs to zone '%s'; put one in it with sh.addShardToZone", name);
+                        "No shard belongs to zone '%s'; add one with sh.addShardToZone", name);
             }
             Collections.rotate(of, -(turns.merge(name, 1, Integer::sum) - 1));
             homes.add(new Distribution.Home(
@@ -102,7 +103,12 @@ final class Zones {
                 zones.add(new Zone(
                         range(collection.key(), row), row.getString("tag").getValue()));
             } catch (CommandException | IllegalStateException e) {
-                LOG.warn("a zone range of {} is ignored: {}", collection.namespace(), e.getMessage());
+                LogEvent.log(
+                        LOG.atWarn(),
+                        20_000_049,
+                        "A zone range of {namespace} is ignored: {reason}",
+                        collection.namespace(),
+                        e.getMessage());
             }
         }
         return zones;
@@ -134,7 +140,12 @@ final class Zones {
                         List<ChunkRow> unused = splits.split(collection.namespace(), generation, List.of(bound));
                     }
                 } catch (CommandException e) {
-                    LOG.warn("a zone range of {} is ignored: {}", collection.namespace(), e.getMessage());
+                    LogEvent.log(
+                            LOG.atWarn(),
+                            20_000_048,
+                            "A zone range of {namespace} is ignored: {reason}",
+                            collection.namespace(),
+                            e.getMessage());
                 }
             }
         }

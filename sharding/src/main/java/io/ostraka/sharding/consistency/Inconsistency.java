@@ -8,37 +8,35 @@ import org.bson.BsonString;
  * {@code CollectionAuxiliaryMetadataMismatch}, which is about buckets of time series that there are not here.
  */
 public enum Inconsistency {
-    COLLECTION_OPTIONS_MISMATCH(
-            "CollectionOptionsMismatch", "The shards of a collection do not all have the same options for it"),
+    COLLECTION_OPTIONS_MISMATCH("CollectionOptionsMismatch", "The collection's options differ between shards"),
     COLLECTION_UUID_MISMATCH(
-            "CollectionUUIDMismatch", "A shard has another collection of this name than the one that is tracked"),
+            "CollectionUUIDMismatch", "The collection's UUID on a shard differs from the one in config.collections"),
     CORRUPTED_CHUNK_SHARD_KEY(
             "CorruptedChunkShardKey", "The bounds of a chunk do not have the fields of the shard key"),
     CORRUPTED_ZONE_SHARD_KEY(
             "CorruptedZoneShardKey", "The bounds of a zone's range do not begin with the fields of the shard key"),
     HIDDEN_SHARDED_COLLECTION(
-            "HiddenShardedCollection", "A tracked collection is in a database that does not exist, so nobody finds it"),
-    INCONSISTENT_INDEX("InconsistentIndex", "The shards of a collection do not all have the same indexes"),
+            "HiddenShardedCollection", "A collection in config.collections belongs to a database that does not exist"),
+    INCONSISTENT_INDEX("InconsistentIndex", "The collection's indexes differ between shards"),
     MISPLACED_COLLECTION(
             "MisplacedCollection",
-            "A shard has documents of a collection that is not tracked and not its own: nobody finds them"),
+            "An unsharded collection exists on a shard other than its database's primary shard and is unreachable"),
     MISSING_LOCAL_COLLECTION("MissingLocalCollection", "A shard owns chunks of a collection that it does not have"),
     MISSING_ROUTING_TABLE("MissingRoutingTable", "A tracked collection has no chunks"),
     MISSING_SHARD_KEY_INDEX(
             "MissingShardKeyIndex", "A shard has no index that begins with the shard key, so its chunks cannot move"),
     RANGE_DELETION_MISSING_SHARD_KEY_INDEX(
             "RangeDeletionMissingShardKeyIndex",
-            "A shard cannot clean up what a move has left behind: it has no index that begins with the shard key"),
-    ROUTING_TABLE_MISSING_MAX_KEY("RoutingTableMissingMaxKey", "No chunk reaches up to MaxKey"),
+            "A shard cannot delete orphaned documents because it has no shard key index"),
+    ROUTING_TABLE_MISSING_MAX_KEY("RoutingTableMissingMaxKey", "No chunk ends at MaxKey"),
     ROUTING_TABLE_MISSING_MIN_KEY("RoutingTableMissingMinKey", "No chunk begins with MinKey"),
-    ROUTING_TABLE_RANGE_GAP("RoutingTableRangeGap", "Between two chunks are keys that nobody owns"),
-    ROUTING_TABLE_RANGE_OVERLAP("RoutingTableRangeOverlap", "Two chunks hold the same keys"),
+    ROUTING_TABLE_RANGE_GAP("RoutingTableRangeGap", "There is a gap between two chunks"),
+    ROUTING_TABLE_RANGE_OVERLAP("RoutingTableRangeOverlap", "Two chunks overlap"),
     TRACKED_UNSHARDED_HAS_INVALID_KEY(
-            "TrackedUnshardedCollectionHasInvalidKey",
-            "A collection that is never split is tracked by another key than _id"),
+            "TrackedUnshardedCollectionHasInvalidKey", "An unsharded collection is tracked with a key other than _id"),
     TRACKED_UNSHARDED_HAS_MULTIPLE_CHUNKS(
-            "TrackedUnshardedCollectionHasMultipleChunks", "A collection that is never split has several chunks"),
-    ZONES_RANGE_OVERLAP("ZonesRangeOverlap", "Two ranges of zones hold the same keys");
+            "TrackedUnshardedCollectionHasMultipleChunks", "An unsharded collection has multiple chunks"),
+    ZONES_RANGE_OVERLAP("ZonesRangeOverlap", "Two zone ranges overlap");
 
     private final String type;
     private final String description;

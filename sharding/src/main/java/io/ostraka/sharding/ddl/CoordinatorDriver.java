@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
@@ -225,7 +226,7 @@ public final class CoordinatorDriver implements AutoCloseable {
     public BsonDocument join(BsonDocument id, Deadline deadline) {
         Running found = running.get(id);
         if (found == null) {
-            throw ErrorCode.NO_SUCH_KEY.because("no change %s is running", id.toJson());
+            throw ErrorCode.NO_SUCH_KEY.because("DDL operation %s is not running", id.toJson());
         }
         return await(found.result(), deadline);
     }
@@ -270,7 +271,12 @@ public final class CoordinatorDriver implements AutoCloseable {
         Map<Coordinator, Running> left = new LinkedHashMap<>();
         for (BsonDocument stored : store.find(COORDINATORS, new BsonDocument())) {
             Coordinator coordinator = read(stored);
-            LOG.info("going on with {} from state {}", coordinator.id().toJson(), stored.get("state"));
+            LogEvent.log(
+                    LOG.atInfo(),
+                    20_000_052,
+                    "Resuming DDL operation {operation} from state {state}",
+                    coordinator.id().toJson(),
+                    stored.get("state"));
             locks.acquire(coordinator.holds(), Deadline.in(clock, limits.callMillis));
             Running mine = begun(coordinator);
             running.put(coordinator.id(), mine);
@@ -300,7 +306,8 @@ public final class CoordinatorDriver implements AutoCloseable {
     private BsonDocument await(CompletableFuture<BsonDocument> result, Deadline deadline) {
         try {
             if (!clock.await(result, deadline.atMost(limits.resultMillis).nanosLeft())) {
-                throw MAX_TIME_MS_EXPIRED.because("operation exceeded time limit; the change goes on");
+                throw MAX_TIME_MS_EXPIRED.because(
+                        "operation exceeded time limit; the DDL operation continues in the background");
             }
             return result.get();
         } catch (ExecutionException e) {
@@ -310,7 +317,8 @@ public final class CoordinatorDriver implements AutoCloseable {
             throw new IllegalStateException(e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw ErrorCode.INTERRUPTED.because("interrupted; the change goes on");
+            throw ErrorCode.INTERRUPTED.because(
+                    "The request was interrupted; the DDL operation continues in the background");
         }
     }
 
@@ -351,8 +359,10 @@ public final class CoordinatorDriver implements AutoCloseable {
             // Whatever stopped a step then, it is no answer: the change goes on.
             mine.result().completeExceptionally(closed.isDone() ? leadsNoMore() : e);
         } catch (RuntimeException e) {
-            LOG.error(
-                    "{} stopped; it goes on when this process starts again",
+            LogEvent.log(
+                    LOG.atError(),
+                    20_000_051,
+                    "DDL operation {operation} stopped and will resume after a restart",
                     coordinator.id().toJson(),
                     e);
             mine.result().completeExceptionally(e);
@@ -376,7 +386,7 @@ public final class CoordinatorDriver implements AutoCloseable {
             boolean unused = mine.result()
                     .completeExceptionally(ErrorCode.location(
                             why.number(),
-                            "%s. The change has begun and goes on as soon as this is mended; $currentOp shows it",
+                            "%s. The DDL operation has started and will resume once this is fixed; see $currentOp.",
                             why.getMessage()));
         }
     }
@@ -458,7 +468,8 @@ public final class CoordinatorDriver implements AutoCloseable {
             if (closed.isDone()) {
                 throw e;
             }
-            LOG.info("step {} was refused: {}", effect.step(), e.getMessage());
+            LogEvent.log(
+                    LOG.atInfo(), 20_000_050, "DDL step {step} was rejected: {reason}", effect.step(), e.getMessage());
             return new Event.Refused(effect.step(), e);
         }
     }
@@ -468,7 +479,7 @@ public final class CoordinatorDriver implements AutoCloseable {
         if (store.get(COORDINATORS, Coordinator.id(ReshardCollection.TYPE, namespace.toString()))
                 .isPresent()) {
             throw ErrorCode.RESHARD_COLLECTION_IN_PROGRESS.because(
-                    "'%s' is being resharded; its options and indexes can be changed when that has ended", namespace);
+                    "Cannot change the options or indexes of '%s' while it is being resharded", namespace);
         }
     }
 
@@ -527,7 +538,7 @@ public final class CoordinatorDriver implements AutoCloseable {
             if (left.isEmpty()) {
                 return;
             }
-            left.forEach(plan -> plans.settle(plan.id(), "the collection is being changed"));
+            left.forEach(plan -> plans.settle(plan.id(), "a DDL operation is running on the collection"));
             pauses.pause();
         }
     }
@@ -541,7 +552,8 @@ public final class CoordinatorDriver implements AutoCloseable {
     }
 
     private static CommandException leadsNoMore() {
-        return INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because("this process leads no more; the next leader goes on");
+        return INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
+                "The config server primary stepped down. The new primary will resume the operation.");
     }
 
     /** Growing pauses between attempts, ended by closing. */
@@ -563,7 +575,8 @@ public final class CoordinatorDriver implements AutoCloseable {
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because("interrupted; the next leader goes on");
+                throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
+                        "The operation was interrupted. The next config server primary will resume it.");
             }
             next = Math.min(limits.lastPauseMillis, next * 2);
         }

@@ -22,11 +22,11 @@ final class DdlLocks {
         try {
             if (!released.await(() -> take(names), deadline.clock(), deadline.nanosLeft())) {
                 throw LOCK_TIMEOUT.because(
-                        "Another change of '%s' is running; try again when it has ended", names.getFirst());
+                        "Another DDL operation on '%s' is running. Retry when it finishes.", names.getFirst());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw LOCK_TIMEOUT.because("interrupted while waiting for another change of '%s'", names.getFirst());
+            throw LOCK_TIMEOUT.because("Interrupted while waiting for another DDL operation on '%s'", names.getFirst());
         }
     }
 

@@ -179,7 +179,7 @@ public final class Distribution {
             List<ShardId> shards = home.map(Home::shards).orElse(others);
             if (shards.isEmpty()) {
                 throw CANNOT_CREATE_CHUNK_DISTRIBUTION.because(
-                        "no shard may have the keys from %s to %s",
+                        "No shard is eligible for the range from %s to %s. Check the zones and shardDistribution.",
                         bounds.get(ends.get(i)).toJson(),
                         bounds.get(ends.get(i + 1)).toJson());
             }

@@ -1,6 +1,7 @@
 package io.ostraka.sharding.ddl;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -40,8 +41,10 @@ final class Refusals {
         last = event.error();
         long millis = (clock.nanos() - sinceNanos) / 1_000_000;
         if (Integer.bitCount(times) == 1) {
-            LOG.warn(
-                    "{} cannot go on for {} s: step {} was refused {} times and is asked for until it is done: {}",
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_000_053,
+                    "DDL operation {operation} has been blocked for {seconds} s: step {step} was rejected {times} times and will be retried: {reason}",
                     change,
                     millis / 1_000,
                     event.step(),

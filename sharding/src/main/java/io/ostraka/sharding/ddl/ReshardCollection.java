@@ -258,7 +258,7 @@ public final class ReshardCollection implements Coordinator {
                         .forEach(reply -> donors.add(reply.getValue()
                                 .append("shard", new BsonString(reply.getKey().name()))));
                 yield donors.isEmpty()
-                        ? give(NAMESPACE_NOT_FOUND.because("'%s' is on no shard", plan.namespace()))
+                        ? give(NAMESPACE_NOT_FOUND.because("'%s' does not exist on any shard", plan.namespace()))
                         : become(State.CLONE);
             }
             case BLOCK -> {
@@ -278,8 +278,8 @@ public final class ReshardCollection implements Coordinator {
                 arrived.equals(documents)
                         ? become(State.COMMIT)
                         : give(OPERATION_FAILED.because(
-                                "the copy of '%s' would have %d documents of %d bytes, the collection has %d of %d; "
-                                        + "nothing was changed, and where these numbers are the same a document differs",
+                                "Resharding of '%s' failed checksum verification: the copy has %d documents and %d bytes,"
+                                        + " the original %d and %d. The collection is unchanged.",
                                 plan.namespace(),
                                 arrived.documents(),
                                 arrived.bytes(),
@@ -290,7 +290,8 @@ public final class ReshardCollection implements Coordinator {
                 attempt < ATTEMPTS
                         ? become(State.CLONE)
                         : give(RESHARDING_CRITICAL_SECTION_TIMEOUT.because(
-                                "writers of '%s' had to be let go %d times; try again when fewer long writes and transactions run",
+                                "Resharding of '%s' timed out in the critical section %d times. Retry when fewer long "
+                                        + "writes and transactions are running.",
                                 plan.namespace(), attempt));
             case FORGET, ABORT -> become(State.DONE);
             default -> throw new IllegalStateException(state + " asks no shard");

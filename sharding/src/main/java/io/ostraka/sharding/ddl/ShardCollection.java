@@ -197,7 +197,7 @@ public final class ShardCollection implements Coordinator {
                 if (request.presplit && !isEmpty()) {
                     error = INVALID_OPTIONS
                             .because(
-                                    "presplitHashedZones is for collections without documents, and '%s' has some",
+                                    "presplitHashedZones requires an empty collection, but '%s' has documents",
                                     request.namespace)
                             .toReply();
                     yield become(State.ABORT);

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.mover;
 
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.loop.Loop;
@@ -61,10 +62,15 @@ final class AbandonedReceipts implements AutoCloseable {
             } else if (now - idleSince.computeIfAbsent(plan, _ -> now)
                     > parts.limits().abandonedMillis() * 1_000_000) {
                 BsonDocument reply = parts.config(new BsonDocument("_configsvrSettleMove", new BsonBinary(plan))
-                        .append("reason", new BsonString("the donor asks the recipient for nothing any more")));
+                        .append("reason", new BsonString("the donor stopped contacting the recipient")));
                 MovePlan.Decision decision =
                         MovePlan.Decision.valueOf(reply.getString("decision").getValue());
-                LOG.info("the receipt of move {} was abandoned; the move is {}", plan, decision);
+                LogEvent.log(
+                        LOG.atInfo(),
+                        20_000_054,
+                        "Cleaning up abandoned incoming migration {operationId} with outcome {decision}",
+                        plan,
+                        decision);
                 end.accept(plan, decision);
             }
         }

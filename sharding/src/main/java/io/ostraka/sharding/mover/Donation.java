@@ -8,6 +8,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
@@ -126,7 +127,7 @@ final class Donation {
             // Whoever asks may have missed the answer of a job that has ended and left nothing here.
             MovePlan.Decision decided = decided(parts.config(new BsonDocument("_configsvrMoveDecision", id())));
             if (decided != MovePlan.Decision.OPEN) {
-                return outcome(decided, "the move had ended already");
+                return outcome(decided, "the migration had already finished");
             }
         }
         if (known.isPresent()) {
@@ -172,7 +173,7 @@ final class Donation {
         Ownership ownership = planned(entry);
         if (!ownership.owned().covers(range)) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                    "the range from %s to %s is not all here",
+                    "the donor does not own the whole range from %s to %s",
                     plan.min().toJson(), plan.max().toJson());
         }
         if (ownership.blocked().overlaps(range)) {
@@ -194,7 +195,7 @@ final class Donation {
         return entry.ownership()
                 .filter(owned -> owned.version().generation().equals(plan.generation()))
                 .orElseThrow(() -> CONFLICTING_OPERATION_IN_PROGRESS.because(
-                        "'%s' is not the collection the move was planned for any more", plan.namespace()));
+                        "'%s' was dropped or recreated after the migration was planned", plan.namespace()));
     }
 
     /** Clone and follow until the recipient has everything and writers are blocked; or why that cannot be. */
@@ -215,7 +216,13 @@ final class Donation {
                 attempts++;
                 parts.counters().increment(ShardCount.STEPS_BACK);
                 steps.at(MoveSteps.Step.FOLLOW);
-                LOG.info("move {} of {} steps back to following, {} times now", plan.id(), plan.namespace(), attempts);
+                LogEvent.log(
+                        LOG.atInfo(),
+                        20_000_055,
+                        "Migration {operationId} of {namespace} left the critical section to catch up (attempt {attempts})",
+                        plan.id(),
+                        plan.namespace(),
+                        attempts);
             }
         } catch (CommandException e) {
             if (e.code().kind() == ErrorCode.Kind.USER) {
@@ -236,7 +243,8 @@ final class Donation {
         try (View view = parts.member().view()) {
             CollectionEntry entry = view.catalog()
                     .find(plan.uuid())
-                    .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("'%s' is not here any more", plan.namespace()));
+                    .orElseThrow(
+                            () -> NAMESPACE_NOT_FOUND.because("'%s' no longer exists on this shard", plan.namespace()));
             sent = shape(entry);
             command.putAll(sent);
             command.append("key", planned(entry).key().toBson());
@@ -264,7 +272,8 @@ final class Donation {
                 .view()
                 .find(plan.namespace())
                 .filter(found -> found.uuid().equals(plan.uuid()))
-                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("'%s' is not here any more", plan.namespace()));
+                .orElseThrow(
+                        () -> NAMESPACE_NOT_FOUND.because("'%s' no longer exists on this shard", plan.namespace()));
     }
 
     /** A recipient that does not own anything yet hears nothing of a collMod or createIndexes: the move begins anew. */
@@ -277,7 +286,8 @@ final class Donation {
         if (changed) {
             parts.counters().increment(ShardCount.SHAPE_CHANGED);
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                    "the options or indexes of '%s' were changed during the move; try again", plan.namespace());
+                    "The options or indexes of '%s' changed during the migration. Retry the migration.",
+                    plan.namespace());
         }
     }
 
@@ -312,7 +322,7 @@ final class Donation {
     private void awaitPull(BooleanSupplier holds, long millis) {
         pull.await(() -> closed || holds.getAsBoolean() || pull.failure().isPresent(), parts.clock(), millis);
         if (closed) {
-            throw INTERRUPTED_AT_SHUTDOWN.because("the donor is shutting down; the move goes on later");
+            throw INTERRUPTED_AT_SHUTDOWN.because("The donor is shutting down; the migration will resume later");
         }
         if (pull.failure().isPresent()) {
             throw pull.failure().get();
@@ -354,7 +364,8 @@ final class Donation {
                 .catalog()
                 .find(plan.uuid())
                 .map(CollectionEntry::ident)
-                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("'%s' is not here any more", plan.namespace()));
+                .orElseThrow(
+                        () -> NAMESPACE_NOT_FOUND.because("'%s' no longer exists on this shard", plan.namespace()));
     }
 
     private long time() {

@@ -90,7 +90,7 @@ final class DonationFeed {
         }
         return KeyIndex.of(entry, key)
                 .orElseThrow(
-                        () -> INVALID_OPTIONS.because("'%s' has no index for its shard key here", entry.namespace()))
+                        () -> INVALID_OPTIONS.because("'%s' has no shard key index on this shard", entry.namespace()))
                 .walk(view, donation.range(), after, visitor);
     }
 
@@ -115,8 +115,7 @@ final class DonationFeed {
         return view.catalog()
                 .find(donation.plan().uuid())
                 .orElseThrow(() -> NAMESPACE_NOT_FOUND.because(
-                        "'%s' was dropped while a range of it moved",
-                        donation.plan().namespace()));
+                        "'%s' was dropped during the migration", donation.plan().namespace()));
     }
 
     private static ShardKey key(CollectionEntry entry) {

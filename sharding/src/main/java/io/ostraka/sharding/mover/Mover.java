@@ -231,7 +231,7 @@ public final class Mover implements AutoCloseable {
                 .table()
                 .filter(table -> table.head().uuid().equals(plan.uuid()))
                 .orElseThrow(() -> NAMESPACE_NOT_SHARDED.because(
-                        "'%s' is not the collection the move was planned for any more", plan.namespace()))
+                        "'%s' was dropped or recreated after the migration was planned", plan.namespace()))
                 .key();
         return range(key, plan);
     }
@@ -244,7 +244,7 @@ public final class Mover implements AutoCloseable {
         Donation donation = donations.get(plan);
         if (donation == null) {
             // Not an error of the user's kind: the job may be about to start again.
-            throw HOST_UNREACHABLE.because("no job for the move %s is running here", plan);
+            throw HOST_UNREACHABLE.because("Migration %s is not running on this shard", plan);
         }
         return donation;
     }

@@ -8,6 +8,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
@@ -113,11 +114,11 @@ final class Receipt {
             boolean unused =
                     made && parts.member().unseenCollections().drop(namespace(), request.plan.uuid(), operation);
             throw NAMESPACE_NOT_FOUND.because(
-                    "'%s' is not the collection the move was planned for any more", namespace());
+                    "'%s' was dropped or recreated after the migration was planned", namespace());
         }
         if (stored().isEmpty() && parts.deleter().finish(request.plan.uuid(), request.range) > 0) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                    "documents that an earlier move left in the range are held by somebody, as a transaction does; try again");
+                    "Orphaned documents in the range are locked by another operation or transaction. Retry the migration.");
         }
         row = parts.member().transact(List.of(MoveRows.RECEIPTS), List.of(), operation, evaluation -> {
             Optional<BsonDocument> stored = StoredRows.get(evaluation.view(), MoveRows.RECEIPTS, id());
@@ -132,7 +133,7 @@ final class Receipt {
             return fresh;
         });
         if (MoveRows.state(row).equals("RECEIVED")) {
-            throw CONFLICTING_OPERATION_IN_PROGRESS.because("the range was received already");
+            throw CONFLICTING_OPERATION_IN_PROGRESS.because("the range was already received");
         }
         recount();
     }
@@ -156,8 +157,8 @@ final class Receipt {
         try (View view = parts.member().view()) {
             CollectionEntry entry = view.catalog().get(namespace());
             KeyIndex index = KeyIndex.of(entry, request.key)
-                    .orElseThrow(() ->
-                            ErrorCode.INVALID_OPTIONS.because("'%s' has no index for its shard key here", namespace()));
+                    .orElseThrow(() -> ErrorCode.INVALID_OPTIONS.because(
+                            "'%s' has no shard key index on this shard", namespace()));
             Operation counting = parts.member()
                     .internal(
                             "receive", Deadline.never(parts.member().settings().clock()));
@@ -183,7 +184,7 @@ final class Receipt {
     /** Ends the job and waits until it writes no more. */
     void stop() {
         stopped = true;
-        asking.kill(INTERRUPTED.because("the move has ended here"));
+        asking.kill(INTERRUPTED.because("The migration has already ended on this shard"));
         if (thread != null) {
             try {
                 thread.join();
@@ -220,7 +221,12 @@ final class Receipt {
     }
 
     private void report(CommandException failure) {
-        LOG.info("move {} cannot go on here: {}", request.plan.id(), failure.getMessage());
+        LogEvent.log(
+                LOG.atInfo(),
+                20_000_056,
+                "Migration {operationId} failed on the recipient: {reason}",
+                request.plan.id(),
+                failure.getMessage());
         try {
             RawDocument ignored = parts.call(
                     request.donor, new BsonDocument("_shardsvrReceiveFailed", id()).append("error", failure.toReply()));

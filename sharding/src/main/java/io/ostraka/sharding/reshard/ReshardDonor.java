@@ -7,6 +7,7 @@ import static io.ostraka.core.error.ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.RESHARDING_CRITICAL_SECTION_TIMEOUT;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
@@ -102,7 +103,8 @@ final class ReshardDonor implements AutoCloseable {
         return known.computeIfAbsent(id, _ -> {
             try (View view = parts.member().view()) {
                 ReshardPlan plan = ReshardRows.plan(row(view, id)
-                        .orElseThrow(() -> HOST_UNREACHABLE.because("the resharding %s is not known here", id)));
+                        .orElseThrow(() ->
+                                HOST_UNREACHABLE.because("Resharding operation %s is unknown on this shard", id)));
                 parts.counters().reshards(plan.namespace());
                 return new Donated(plan);
             }
@@ -158,7 +160,7 @@ final class ReshardDonor implements AutoCloseable {
     private static BsonDocument shape(ReshardPlan plan, CollectionEntry entry) {
         if (entry.indexes().stream().anyMatch(index -> !index.isReady())) {
             throw BACKGROUND_OPERATION_IN_PROGRESS_FOR_NAMESPACE.because(
-                    "an index of '%s' is being built; reshard it when that has ended", plan.namespace());
+                    "Cannot reshard '%s' during an index build. Retry when the build finishes.", plan.namespace());
         }
         // One shard alone keeps any index unique, and has no use for the order of keys.
         SupportingIndex rules = new SupportingIndex(plan.namespace(), plan.key(), false, true, plan.splittable());
@@ -225,7 +227,7 @@ final class ReshardDonor implements AutoCloseable {
 
     private static CommandException late() {
         return RESHARDING_CRITICAL_SECTION_TIMEOUT.because(
-                "writers were let go before the resharding could be decided");
+                "The resharding critical section timed out before the commit");
     }
 
     private static BsonDocument next(BsonDocument row, String state, int attempt) {
@@ -304,8 +306,10 @@ final class ReshardDonor implements AutoCloseable {
                     owned -> owned.release(all(owned.key())));
             if (unblocked) {
                 donated.blockAt(-1);
-                LOG.info(
-                        "writers of {} go on: the resharding took too long",
+                LogEvent.log(
+                        LOG.atInfo(),
+                        20_000_057,
+                        "Unblocking writes to {namespace}: the resharding critical section timed out",
                         donated.plan().namespace());
             }
         } catch (CommandException e) {

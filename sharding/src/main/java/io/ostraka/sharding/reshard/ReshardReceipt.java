@@ -225,7 +225,8 @@ final class ReshardReceipt implements ReshardStream.Owner {
                 deadline);
         checkFailure();
         if (!is || !looked.isDone()) {
-            throw RESHARDING_CRITICAL_SECTION_TIMEOUT.because("the last rows did not come in time");
+            throw RESHARDING_CRITICAL_SECTION_TIMEOUT.because(
+                    "Resharding timed out in the critical section: a recipient had not applied all donor oplog entries");
         }
         checkShared(0);
     }
@@ -242,7 +243,8 @@ final class ReshardReceipt implements ReshardStream.Owner {
     /** What keeps a collection from being resharded until a client has changed it. */
     static CommandException sameId(Namespace namespace, BsonValue id) {
         return DUPLICATE_KEY.because(
-                "two documents of '%s' would come to one shard with the same _id: %s; give one of them another _id",
+                "Resharding '%s' would place two documents with the same _id on one shard: %s. Give one "
+                        + "of them a different _id.",
                 namespace, new BsonDocument("_id", id).toJson());
     }
 }

@@ -186,7 +186,8 @@ final class ReshardRecipient implements AutoCloseable {
     BsonDocument drain(UUID id, Map<ShardId, Long> at, long millis, Operation operation) {
         ReshardReceipt receipt = receipts.get(id);
         if (receipt == null) {
-            throw RESHARDING_CRITICAL_SECTION_TIMEOUT.because("no job of the resharding %s is running here", id);
+            throw RESHARDING_CRITICAL_SECTION_TIMEOUT.because(
+                    "Resharding operation %s is not running on this shard", id);
         }
         receipt.awaitDrained(at, Deadline.in(parts.clock(), millis), operation);
         return totals(receipt.request().plan()).all().putInto(new BsonDocument());
@@ -211,7 +212,8 @@ final class ReshardRecipient implements AutoCloseable {
                     .filter(entry -> entry.uuid().equals(plan.newUuid()))
                     .isPresent();
             if (committed && isHere) {
-                throw RESHARDING_CRITICAL_SECTION_TIMEOUT.because("the copy has not taken its place yet");
+                throw RESHARDING_CRITICAL_SECTION_TIMEOUT.because(
+                        "The resharded collection has not replaced the original yet");
             }
             if (isHere) {
                 boolean unused = parts.member().collections().drop(plan.hidden(), operation);

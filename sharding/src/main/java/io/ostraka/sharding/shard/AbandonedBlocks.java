@@ -2,6 +2,7 @@ package io.ostraka.sharding.shard;
 
 import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -84,7 +85,11 @@ public final class AbandonedBlocks implements AutoCloseable {
         if (reply.getBoolean("changing").getValue()) {
             return;
         }
-        LOG.info("{} is blocked for a change that has ended; its writers go on", namespace);
+        LogEvent.log(
+                LOG.atInfo(),
+                20_000_058,
+                "Releasing the write block on {namespace}: its DDL operation has finished",
+                namespace);
         Operation operation = member.internal("releaseCollection", Deadline.in(clock, CALL_MILLIS));
         if (CollectionPreparation.isReserved(entry.ownership().orElseThrow())) {
             preparation.release(namespace, entry.uuid(), operation);
@@ -94,7 +99,8 @@ public final class AbandonedBlocks implements AutoCloseable {
                 namespace,
                 () -> {
                     if (!preparation.latest(namespace).equals(request)) {
-                        throw CONFLICTING_OPERATION_IN_PROGRESS.because("'%s' is blocked anew", namespace);
+                        throw CONFLICTING_OPERATION_IN_PROGRESS.because(
+                                "Writes to '%s' were blocked again by a newer DDL operation", namespace);
                     }
                 },
                 operation);

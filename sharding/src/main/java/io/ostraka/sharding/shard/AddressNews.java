@@ -1,6 +1,7 @@
 package io.ostraka.sharding.shard;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
@@ -65,7 +66,12 @@ public final class AddressNews implements Runnable {
             BsonDocument unused = config.call(command, Deadline.in(clock, TELLS_MILLIS));
             return true;
         } catch (CommandException notNow) {
-            LOG.info("the config servers were not told where shard {} is: {}", mine.shard(), notNow.getMessage());
+            LogEvent.log(
+                    LOG.atInfo(),
+                    20_000_059,
+                    "Cannot send the addresses of shard {shard} to the config servers: {reason}",
+                    mine.shard(),
+                    notNow.getMessage());
             untilOver.checkAlive();
             return false;
         }

@@ -87,7 +87,7 @@ public final class CollectionPreparation {
                 operation.checkAlive();
                 if (begun == BEGINNINGS) {
                     throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                            "'%s' is dropped and made again all the time; try again when that has ended",
+                            "'%s' is being dropped and recreated repeatedly. Retry when that stops.",
                             index.namespace());
                 }
             }
@@ -109,7 +109,7 @@ public final class CollectionPreparation {
     private void checkLatest(Namespace namespace, long request) {
         if (!latest(namespace).equals(Optional.of(request))) {
             // Not of the user's kind: should anybody still listen, it asks again.
-            throw HOST_UNREACHABLE.because("whoever prepares '%s' does not wait for this any more", namespace);
+            throw HOST_UNREACHABLE.because("The request to prepare '%s' was superseded or cancelled", namespace);
         }
     }
 
@@ -230,14 +230,14 @@ public final class CollectionPreparation {
                     .view()
                     .find(namespace)
                     .filter(found -> found.uuid().equals(uuid))
-                    .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("'%s' was dropped meanwhile", namespace));
+                    .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("'%s' was dropped during the operation", namespace));
             boolean empty = evaluation.view().totals(entry).documents() == 0;
             if (!index.missing(Optional.of(entry), empty).isEmpty()) {
-                throw ErrorCode.INDEX_NOT_FOUND.because("the index for the shard key was dropped meanwhile");
+                throw ErrorCode.INDEX_NOT_FOUND.because("the index for the shard key was dropped during the operation");
             }
             Optional<Ownership> now = evaluation.ownership(namespace);
             if (now.isPresent() && !now.get().isPrepared()) {
-                throw CONFLICTING_OPERATION_IN_PROGRESS.because("'%s' is sharded already", namespace);
+                throw CONFLICTING_OPERATION_IN_PROGRESS.because("'%s' is already sharded", namespace);
             }
             evaluation.setOwnership(namespace, Optional.of(blocked(index.key())));
             return null;

@@ -288,7 +288,7 @@ public final class PlacementCommands {
                 .filter(uuid -> !uuid.equals(request.uuid));
         if (other.isPresent() && !dropUnused(request.namespace, other.get(), true, operation)) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                    "Shard '%s' has another collection '%s', with documents or to write",
+                    "Shard '%s' already has a different collection named '%s' that is in use",
                     identities.get().map(ShardIdentity::shard).orElse(ShardId.CONFIG), request.namespace);
         }
         if (request.key.isPresent()) {

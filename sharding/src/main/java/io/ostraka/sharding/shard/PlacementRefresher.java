@@ -1,5 +1,6 @@
 package io.ostraka.sharding.shard;
 
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.KeyRanges;
 import io.ostraka.core.placement.Namespace;
@@ -195,7 +196,11 @@ public final class PlacementRefresher {
             RoutingTable table = placement.table().get();
             if (!table.head().uuid().equals(entry.uuid())) {
                 // What is here is another collection of this name: the change that makes it right is on its way.
-                LOG.info("{} is tracked with another UUID than the one here", namespace);
+                LogEvent.log(
+                        LOG.atInfo(),
+                        20_000_060,
+                        "The UUID of {namespace} on this shard differs from config.collections",
+                        namespace);
                 if (release && before.filter(Ownership::isPrepared).isPresent()) {
                     // Nobody else would let its writers go. They are told that nothing of the name is theirs to write
                     // here.

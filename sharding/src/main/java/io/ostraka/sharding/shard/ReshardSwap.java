@@ -1,5 +1,6 @@
 package io.ostraka.sharding.shard;
 
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.RoutingTable;
@@ -76,7 +77,12 @@ final class ReshardSwap {
             evaluation.replace(
                     namespace, plan.hidden(), Ownership.of(table.key(), table.versionOf(shard), table.rangesOf(shard)));
         } else if (now.filter(entry -> !entry.uuid().equals(plan.uuid())).isPresent()) {
-            LOG.error("{} is not what the resharding {} would replace", namespace, plan.id());
+            LogEvent.log(
+                    LOG.atError(),
+                    20_000_061,
+                    "Collection {namespace} was recreated, so resharding operation {operationId} does not replace it",
+                    namespace,
+                    plan.id());
             return;
         } else {
             evaluation.drop(namespace);

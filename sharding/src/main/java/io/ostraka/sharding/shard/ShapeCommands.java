@@ -90,7 +90,7 @@ public final class ShapeCommands {
                 .catalog()
                 .find(request.namespace)
                 .filter(found -> found.uuid().equals(request.uuid))
-                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("'%s' is not here", request.namespace));
+                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("'%s' does not exist on this shard", request.namespace));
     }
 
     private BsonDocument shape(Request request, Operation operation) {

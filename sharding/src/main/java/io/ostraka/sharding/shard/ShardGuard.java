@@ -201,8 +201,7 @@ public final class ShardGuard implements PlacementGuard {
                     .anyMatch(row -> MoveRows.namespace(row).equals(namespace));
             if (is) {
                 throw RESHARD_COLLECTION_IN_PROGRESS.because(
-                        "'%s' is being resharded; its options and indexes can be changed when that has ended",
-                        namespace);
+                        "Cannot change the options or indexes of '%s' while it is being resharded", namespace);
             }
         }
     }
@@ -272,7 +271,9 @@ public final class ShardGuard implements PlacementGuard {
                 .ifPresent(identity ->
                         fields.append("shardId", new BsonString(identity.shard().name())));
         return STALE_CONFIG
-                .because("the placement of %s is %s here, the request was sent under %s", namespace, mine, received)
+                .because(
+                        "Shard version mismatch for %s: this shard has %s, but the request has %s",
+                        namespace, mine, received)
                 .with(fields);
     }
 
@@ -327,7 +328,7 @@ public final class ShardGuard implements PlacementGuard {
         BsonDocument fields = new BsonDocument("db", new BsonString(database)).append("vReceived", received);
         wanted.ifPresent(version -> fields.append("vWanted", version));
         return STALE_DB_VERSION
-                .because("database %s is not the one the request was sent for, or not here", database)
+                .because("Database version mismatch for %s: the request's routing information is stale", database)
                 .with(fields);
     }
 

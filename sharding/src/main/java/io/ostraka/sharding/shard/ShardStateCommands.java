@@ -121,12 +121,12 @@ public final class ShardStateCommands {
 
     private BsonDocument clean(Namespace namespace, Operation operation) {
         if (identity.get().isEmpty()) {
-            throw INVALID_OPTIONS.because("This server is no shard; run cleanupOrphaned on a shard's primary");
+            throw INVALID_OPTIONS.because("This server is not a shard; run cleanupOrphaned on a shard's primary");
         }
         operation.checkAlive();
         if (deleter.finish(namespace) > 0) {
             throw ORPHANED_RANGE_CLEAN_UP_FAILED.because(
-                    "Somebody holds documents of '%s' that are to be deleted, as a transaction does; try again",
+                    "Orphaned documents of '%s' are locked by another operation or transaction. Retry later.",
                     namespace);
         }
         return new BsonDocument();

@@ -65,7 +65,8 @@ public final class SplitCommand {
                 .find(namespace)
                 .flatMap(CollectionEntry::ownership)
                 .map(Ownership::key)
-                .orElseThrow(() -> NAMESPACE_NOT_SHARDED.because("'%s' is not sharded here", namespace));
+                .orElseThrow(() -> NAMESPACE_NOT_SHARDED.because(
+                        "'%s' is not sharded according to this shard's metadata", namespace));
     }
 
     public static Command<?> of(Splitter splitter, Member member) {

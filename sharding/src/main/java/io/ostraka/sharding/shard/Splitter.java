@@ -1,6 +1,7 @@
 package io.ostraka.sharding.shard;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
@@ -181,7 +182,7 @@ public final class Splitter implements AutoCloseable {
                 if (e instanceof CommandException) {
                     LOG.debug("no split: {}", e.getMessage());
                 } else {
-                    LOG.warn("a chunk could not be looked at", e);
+                    LogEvent.log(LOG.atWarn(), 20_000_063, "Checking a chunk for splitting failed", e);
                 }
                 next.ifPresent(this::enqueue);
                 rest(pause);
@@ -332,7 +333,12 @@ public final class Splitter implements AutoCloseable {
                 }
             }
         });
-        LOG.info("split a chunk of {} into {}", table.namespace(), points.size() + 1);
+        LogEvent.log(
+                LOG.atInfo(),
+                20_000_062,
+                "Split a chunk of {namespace} into {count} chunks",
+                table.namespace(),
+                points.size() + 1);
     }
 
     private void jumbo(RoutingTable table, Chunk chunk) {

@@ -46,7 +46,8 @@ public record SupportingIndex(
         }
         if (key.fields().getFirst().equals("_id") && !key.isHashed(0)) {
             throw INVALID_OPTIONS.because(
-                    "'%s' cannot be sharded by the order of _id: its index on _id has the collection's collation. Use {_id: 'hashed'} or another key",
+                    "'%s' cannot use a ranged _id shard key because its _id index has a non-simple collation."
+                            + " Use {_id: 'hashed'} or another key.",
                     namespace);
         }
     }

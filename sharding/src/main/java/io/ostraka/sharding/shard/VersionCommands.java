@@ -157,7 +157,8 @@ public final class VersionCommands {
                 .withHashVersion(
                         collection(fields).flatMap(CollectionEntry::hashVersion).orElse(HashVersion.V1));
         CollectionEntry entry = collection(fields)
-                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Collection '%s' is not here", fields.own()));
+                .orElseThrow(() ->
+                        NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist on this shard", fields.own()));
         if (KeyIndex.of(entry, key).isEmpty()) {
             throw INDEX_NOT_FOUND.because(
                     "'%s' has no index that begins with %s, in its order, and is neither sparse, partial, multikey nor hidden",

@@ -387,7 +387,7 @@ class KilledLeaderTest {
         MortalCluster.Leader leader = cluster.new Leader(LIVES_ON);
         assertThatThrownBy(() -> leader.driver.run(Change.DROP.make.get(), Deadline.in(Clock.SYSTEM, 10_000)))
                 .isInstanceOf(CommandException.class)
-                .hasMessageContaining("no. The change has begun")
+                .hasMessageContaining("no. The DDL operation has started")
                 .extracting(error -> ((CommandException) error).code())
                 .isEqualTo(ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS);
         assertThat(cluster.refusals).isNegative();

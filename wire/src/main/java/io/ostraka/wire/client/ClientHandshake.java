@@ -43,7 +43,7 @@ final class ClientHandshake {
                 .put("$db", "admin")
                 .build();
         if (ask.apply(prove).find("ok") == null) {
-            throw AUTHENTICATION_FAILED.because("the process at %s did not accept this one", address);
+            throw AUTHENTICATION_FAILED.because("The cluster handshake with %s failed", address);
         }
         return mine;
     }

@@ -195,7 +195,7 @@ public final class ClusterClient implements AutoCloseable {
             return operation.await(
                     sent.answer(),
                     deadline.nanosLeft(),
-                    () -> NETWORK_TIMEOUT.because("%s did not answer in time", address));
+                    () -> NETWORK_TIMEOUT.because("%s did not reply in time", address));
         } finally {
             // Killed or late here is killed there: nobody else would ever stop it.
             sent.cancel();
@@ -258,7 +258,7 @@ public final class ClusterClient implements AutoCloseable {
 
     private Peer peer(String address) {
         if (closed) {
-            throw SHUTDOWN_IN_PROGRESS.because("this process is stopping");
+            throw SHUTDOWN_IN_PROGRESS.because("this process is shutting down");
         }
         return peers.computeIfAbsent(address, there -> new Peer(there, parts, readers, waits));
     }

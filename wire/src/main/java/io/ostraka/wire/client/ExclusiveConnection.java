@@ -115,7 +115,7 @@ final class ExclusiveConnection {
             while (!link.arrives(Math.min(LOOK_NANOS, deadline.nanosLeft()))) {
                 patience.checkAlive();
                 if (deadline.hasPassed()) {
-                    throw NETWORK_TIMEOUT.because("%s did not answer in time", address);
+                    throw NETWORK_TIMEOUT.because("%s did not reply in time", address);
                 }
                 checkBeside();
                 if (clock.nanos() - silentFrom > silenceNanos) {
@@ -126,23 +126,23 @@ final class ExclusiveConnection {
             return answer();
         } catch (IOException failed) {
             close();
-            throw HOST_UNREACHABLE.because("the connection to %s broke: %s", address, failed.getMessage());
+            throw HOST_UNREACHABLE.because("the connection to %s failed: %s", address, failed.getMessage());
         }
     }
 
     private void checkBeside() throws IOException {
         if (!beside.isOpen()) {
-            throw new IOException("the process has gone, or gives no sign of life");
+            throw new IOException("the remote process has exited or is not responding");
         }
     }
 
     private RawDocument answer() throws IOException {
         byte[] frame = link.receive();
         if (frame == null) {
-            throw new IOException("the other end closed the connection");
+            throw new IOException("the remote host closed the connection");
         }
         if (!(FrameDecoder.decode(frame) instanceof Incoming.Msg answer)) {
-            throw new FrameException("an answer that cannot be read");
+            throw new FrameException("malformed reply");
         }
         waits = false;
         return answer.message().body();

@@ -114,7 +114,7 @@ final class Peer {
     }
 
     private void giveUp(long millis) {
-        slots.forEach(slot -> slot.giveUp("it gave no sign of life for " + millis + " ms"));
+        slots.forEach(slot -> slot.giveUp("heartbeat timed out after " + millis + " ms"));
     }
 
     ClusterClient.Connections connections() {
@@ -161,7 +161,8 @@ final class Peer {
             awaitTurn(address, parts, deadline);
             try {
                 if (closed) {
-                    throw HOST_UNREACHABLE.because("the connection to %s is closed: this process is stopping", address);
+                    throw HOST_UNREACHABLE.because(
+                            "the connection to %s is closed: this process is shutting down", address);
                 }
                 if (connection == null || !connection.isOpen()) {
                     connection = PeerConnection.connect(address, parts, readers, deadline);
@@ -179,8 +180,7 @@ final class Peer {
             try {
                 if (!connecting.tryLock(nanos, TimeUnit.NANOSECONDS)) {
                     throw HOST_UNREACHABLE.because(
-                            "%s %s: no connection stands after %d ms",
-                            PeerConnection.NOT_CONNECTED, address, nanos / 1_000_000);
+                            "%s %s: timed out after %d ms", PeerConnection.NOT_CONNECTED, address, nanos / 1_000_000);
                 }
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();

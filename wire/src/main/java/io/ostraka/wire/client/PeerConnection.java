@@ -40,7 +40,7 @@ final class PeerConnection {
     static final String NOT_CONNECTED = "Error connecting to";
 
     /** How the text ends when nobody listens: there is no process, or none yet. */
-    static final String NOBODY_LISTENS = "connection refused, nobody listens there";
+    static final String NOBODY_LISTENS = "connection refused";
 
     /** Within which the requests before one must have been sent. */
     private static final long SENDS_SECONDS = 30;
@@ -88,7 +88,7 @@ final class PeerConnection {
             }
             throw new IllegalStateException(failed);
         } catch (TimeoutException late) {
-            throw NETWORK_TIMEOUT.because("%s did not answer in time", address);
+            throw NETWORK_TIMEOUT.because("%s did not reply in time", address);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw INTERRUPTED.because("operation was interrupted");
@@ -163,7 +163,7 @@ final class PeerConnection {
                     sending.unlock();
                 }
             } else {
-                fail("the other end does not take requests");
+                fail("sending timed out");
             }
         } catch (IOException failed) {
             fail(failed.getMessage());
@@ -175,7 +175,7 @@ final class PeerConnection {
     }
 
     private void read() {
-        String why = "the other end closed the connection";
+        String why = "the remote host closed the connection";
         try {
             boolean more = true;
             while (more) {
@@ -199,7 +199,7 @@ final class PeerConnection {
 
     private void take(Incoming incoming) throws FrameException {
         if (!(incoming instanceof Incoming.Msg msg)) {
-            throw new FrameException("an answer that cannot be read");
+            throw new FrameException("malformed reply");
         }
         CompletableFuture<RawDocument> answer = waiting.remove(msg.message().responseTo());
         if (answer != null) {
@@ -235,7 +235,7 @@ final class PeerConnection {
         for (Integer id : List.copyOf(waiting.keySet())) {
             CompletableFuture<RawDocument> answer = waiting.remove(id);
             if (answer != null) {
-                answer.completeExceptionally(HOST_UNREACHABLE.because("the connection to %s broke: %s", address, why));
+                answer.completeExceptionally(HOST_UNREACHABLE.because("the connection to %s failed: %s", address, why));
             }
         }
     }

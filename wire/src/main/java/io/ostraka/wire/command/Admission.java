@@ -58,7 +58,8 @@ public final class Admission {
         try {
             long nanos = operation.deadline().atMost(WAITS_AT_MOST_MILLIS).nanosLeft();
             if (!seats.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
-                throw MAX_TIME_MS_EXPIRED.because("the server is busy: no place among its running requests came free");
+                throw MAX_TIME_MS_EXPIRED.because(
+                        "Timed out waiting for admission: too many operations are running. Retry later.");
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -21,15 +21,15 @@ public final class CommandTable {
 
     /** What no process does, and why or what to do instead. */
     private static final Map<String, String> NEVER = never(Map.of(
-            "Server-side JavaScript is not run here; use an aggregation pipeline", "mapReduce mapreduce",
-            "Access control is yet to come",
+            "Server-side JavaScript is not supported; use an aggregation pipeline", "mapReduce mapreduce",
+            "Access control is not implemented",
                     "authenticate createRole createUser dropAllRolesFromDatabase dropAllUsersFromDatabase dropRole dropUser"
                             + " getAuditConfig grantPrivilegesToRole grantRolesToRole grantRolesToUser"
                             + " invalidateUserCache logApplicationMessage logout revokePrivilegesFromRole"
                             + " revokeRolesFromRole revokeRolesFromUser rotateCertificates saslContinue saslStart"
                             + " setAuditConfig updateRole updateUser",
-            "The analysis of shard keys is yet to come", "analyzeShardKey configureQueryAnalyzer",
-            "Queryable Encryption is not here; fields that clients encrypt by a schema are",
+            "Shard key analysis is not implemented", "analyzeShardKey configureQueryAnalyzer",
+            "Queryable Encryption is not supported; use client-side field level encryption",
                     "cleanupStructuredEncryptionData compactStructuredEncryptionData"));
 
     /** Commands that Atlas answers. */
@@ -87,8 +87,7 @@ public final class CommandTable {
     public Command<?> get(String spelling) {
         Command<?> command = bySpelling.get(spelling);
         if (command == null && OF_SEARCH.contains(spelling)) {
-            throw SEARCH_NOT_ENABLED.because(
-                    "%s is a part of Atlas; a text index finds words here, by createIndexes and $text", spelling);
+            throw SEARCH_NOT_ENABLED.because("%s is available only in Atlas. Use a text index and $text.", spelling);
         }
         if (command == null) {
             String advice = elsewhere.getOrDefault(spelling, NEVER.get(spelling));

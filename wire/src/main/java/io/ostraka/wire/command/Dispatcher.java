@@ -11,6 +11,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.wire.message.Message;
 import io.ostraka.wire.message.Reply;
@@ -137,12 +138,22 @@ public final class Dispatcher {
         } catch (CommandException refused) {
             return failed(refused);
         } catch (OutOfMemoryError e) {
-            LOG.error("Command {} ran out of heap", message.body().firstName(), e);
+            LogEvent.log(
+                    LOG.atError(),
+                    20_000_069,
+                    "Command {command} ran out of heap",
+                    message.body().firstName(),
+                    e);
             return failed(ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
                     "The server ran out of heap during %s. Process less data at once, or give the server a larger heap.",
                     message.body().firstName()));
         } catch (RuntimeException | StackOverflowError bug) {
-            LOG.error("command {} failed unexpectedly", message.body().firstName(), bug);
+            LogEvent.log(
+                    LOG.atError(),
+                    20_000_068,
+                    "Command {command} failed unexpectedly",
+                    message.body().firstName(),
+                    bug);
             return failed(
                     INTERNAL_ERROR.because("%s: %s", bug.getClass().getSimpleName(), String.valueOf(bug.getMessage())));
         }
@@ -290,7 +301,7 @@ public final class Dispatcher {
         Needs needs = command.needs();
         if (needs.internal() && !client.ofCluster()) {
             throw UNAUTHORIZED.because(
-                    "not authorized on %s to execute command %s: it is between processes of one cluster",
+                    "not authorized on %s to execute command %s: it is reserved for internal cluster use",
                     database, command.name());
         }
         if (needs.adminOnly() && !database.equals("admin")) {

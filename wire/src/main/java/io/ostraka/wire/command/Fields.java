@@ -95,7 +95,7 @@ public final class Fields {
         while (cursor.next()) {
             if (names.size() == MAX) {
                 throw IDL_UNKNOWN_FIELD.because(
-                        "BSON field '%s.%s' is an unknown field: no command has more than %d",
+                        "BSON field '%s.%s' is an unknown field: a command can have at most %d fields",
                         command, cursor.name(), MAX);
             }
             names.add(cursor.name());
@@ -291,7 +291,7 @@ public final class Fields {
         if (value.isDouble()
                 && value.asDouble().getValue() != Math.rint(value.asDouble().getValue())) {
             throw BAD_VALUE.because(
-                    "Field '%s' must be a whole number, not %s",
+                    "Field '%s' must be an integer, not %s",
                     name, value.asDouble().getValue());
         }
         return OptionalLong.of(value.asNumber().longValue());

@@ -121,14 +121,14 @@ record GenericFields(
 
         private static boolean checkedTrue(RawCursor field) {
             if (!bool(field)) {
-                throw INVALID_OPTIONS.because("specifying startTransaction=false is not allowed: leave it out");
+                throw INVALID_OPTIONS.because("specifying startTransaction=false is not allowed: omit it");
             }
             return true;
         }
 
         private static boolean checkedFalse(RawCursor field) {
             if (bool(field)) {
-                throw INVALID_OPTIONS.because("specifying autocommit=true is not allowed: leave it out");
+                throw INVALID_OPTIONS.because("specifying autocommit=true is not allowed: omit it");
             }
             return true;
         }
@@ -187,7 +187,8 @@ record GenericFields(
         private static RawDocument checkedSession(RawDocument lsid) {
             RawCursor id = lsid.find("id");
             if (id == null || id.type() != BsonType.BINARY) {
-                throw IDL_FAILED_TO_PARSE.because("BSON field 'OperationSessionInfo.lsid.id' is missing or no UUID");
+                throw IDL_FAILED_TO_PARSE.because(
+                        "BSON field 'OperationSessionInfo.lsid.id' is missing or is not a UUID");
             }
             return lsid.compact();
         }
@@ -214,7 +215,7 @@ record GenericFields(
             RawCursor version = ours.find("v");
             if (version == null || !version.isNumber() || number(version) != PROTOCOL) {
                 throw INCOMPATIBLE_SERVER_VERSION.because(
-                        "this process speaks version %d of the cluster's internal protocol", PROTOCOL);
+                        "This process supports only version %d of the internal cluster protocol", PROTOCOL);
             }
         }
 

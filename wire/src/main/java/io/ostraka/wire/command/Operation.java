@@ -434,7 +434,7 @@ public final class Operation {
             if (!lock.tryLock(Math.min(nanosAtMost, deadline.nanosLeft()), TimeUnit.NANOSECONDS)) {
                 checkAlive();
                 throw EXCEEDED_TIME_LIMIT.because(
-                        "another operation has waited for the same answer for %d seconds; try again",
+                        "Timed out after %d seconds waiting for a concurrent request to another server. Retry the operation.",
                         nanosAtMost / 1_000_000_000L);
             }
         } catch (InterruptedException interrupted) {

@@ -79,8 +79,7 @@ public final class StableApi {
     static void check(String command, RawDocument body) {
         if (!hasCommand(command)) {
             throw API_STRICT_ERROR.because(
-                    "The command '%s' is not in version 1 of the Stable API; a client without apiStrict may run it",
-                    command);
+                    "The command '%s' is not in version 1 of the Stable API. Disable apiStrict to run it.", command);
         }
         Set<String> outside = FIELDS_OUTSIDE.getOrDefault(command, Set.of());
         RawCursor field = body.cursor();
@@ -146,6 +145,6 @@ public final class StableApi {
 
     private static CommandException left(String what) {
         return API_STRICT_ERROR.because(
-                "Version 1 of the Stable API has no place for %s; a client without apiStrict may use it", what);
+                "Version 1 of the Stable API does not include %s. Disable apiStrict to use it.", what);
     }
 }

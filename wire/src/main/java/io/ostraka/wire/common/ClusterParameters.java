@@ -49,7 +49,7 @@ public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlo
     private static BsonDocument known(String name) {
         BsonDocument known = DEFAULTS.get(name);
         if (known == null) {
-            throw NO_SUCH_KEY.because("Unknown server parameter: %s; there are %s", name, DEFAULTS.keySet());
+            throw NO_SUCH_KEY.because("Unknown server parameter: %s; valid parameters are %s", name, DEFAULTS.keySet());
         }
         return known;
     }
@@ -69,7 +69,9 @@ public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlo
                         && value.getNumber(READS).longValue() <= Integer.MAX_VALUE
                 : value.equals(known(name));
         if (!good) {
-            throw BAD_VALUE.because("%s cannot be %s; it is like %s", name, value, known(name));
+            throw BAD_VALUE.because(
+                    "Invalid value for cluster parameter %s: %s. Expected a document such as %s.",
+                    name, value, known(name));
         }
         return parameter;
     }

@@ -80,7 +80,7 @@ public record ClusterRules(QuerySettings queries, ClusterParameters parameters) 
     @Override
     public void checkWrite(String database) {
         if (parameters.writesBlocked() && !QuerySettings.OWN_DATABASES.contains(database)) {
-            throw USER_WRITES_BLOCKED.because("User writes blocked: setUserWriteBlockMode has said so");
+            throw USER_WRITES_BLOCKED.because("User writes blocked by setUserWriteBlockMode");
         }
     }
 }

@@ -54,8 +54,8 @@ public record ConcernDefaults(Optional<BsonDocument> read, Optional<BsonDocument
                 && LEVELS.contains(level.getValue());
         if (!known) {
             throw BAD_VALUE.because(
-                    "%s is not suitable for the default read concern: it is {level: \"local\"}, \"available\" or"
-                            + " \"majority\"",
+                    "%s is not suitable for the default read concern: the level must be \"local\", "
+                            + "\"available\" or \"majority\"",
                     concern.toJson());
         }
     }
@@ -70,7 +70,7 @@ public record ConcernDefaults(Optional<BsonDocument> read, Optional<BsonDocument
         boolean counts = w.isNumber() && w.asNumber().longValue() >= 1 || w.isString() || w.isDocument();
         if (!counts) {
             throw BAD_VALUE.because(
-                    "%s is not suitable for the default write concern: 'w' is at least 1", concern.toJson());
+                    "%s is not suitable for the default write concern: 'w' must be at least 1", concern.toJson());
         }
     }
 

@@ -30,7 +30,8 @@ public final class DropConnectionsCommand {
     private static List<String> addresses(Fields fields) {
         if (!(fields.requiredValue("hostAndPort") instanceof BsonArray array)
                 || !array.stream().allMatch(BsonValue::isString)) {
-            throw TYPE_MISMATCH.because("BSON field 'dropConnections.hostAndPort' is an array of \"host:port\"");
+            throw TYPE_MISMATCH.because(
+                    "BSON field 'dropConnections.hostAndPort' must be an array of \"host:port\" strings");
         }
         return array.stream().map(each -> each.asString().getValue()).toList();
     }

@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
+import io.ostraka.core.log.LogEvent;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -109,7 +110,7 @@ public final class Parameters {
             if (byName.containsKey(name)) {
                 BsonValue unused = set(name, value(text));
             } else {
-                LOG.warn("--setParameter {} is not known here and has no effect", name);
+                LogEvent.log(LOG.atWarn(), 20_000_071, "Ignoring unknown --setParameter {name}", name);
             }
         });
     }
@@ -143,7 +144,7 @@ public final class Parameters {
                 known(name, "attempted to set unrecognized parameter [" + name + "], use help:true to see options ");
         BsonValue before = parameter.get().get();
         BsonValue stored = parameter.set().apply(value);
-        LOG.info("parameter {} is now {}, was {}", name, stored, before);
+        LogEvent.log(LOG.atInfo(), 20_000_070, "Parameter {name} is now {stored}, was {before}", name, stored, before);
         return before;
     }
 

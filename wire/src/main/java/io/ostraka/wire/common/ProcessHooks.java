@@ -31,12 +31,14 @@ public interface ProcessHooks {
     ProcessHooks NONE = new ProcessHooks() {
         @Override
         public void rotateLog() {
-            throw ILLEGAL_OPERATION.because("the log belongs to the program that runs this process");
+            throw ILLEGAL_OPERATION.because(
+                    "logRotate is not available in an embedded server; the host application manages the log");
         }
 
         @Override
         public void shutdown(boolean force) {
-            throw ILLEGAL_OPERATION.because("this process is stopped by the program that runs it");
+            throw ILLEGAL_OPERATION.because(
+                    "shutdown is not available in an embedded server; the host application must close it");
         }
     };
 }

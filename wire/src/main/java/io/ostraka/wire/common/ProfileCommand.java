@@ -107,7 +107,7 @@ final class ProfileCommand implements Command<ProfileCommand.Request> {
                     "Profiling is not permitted on mongos: the profile level must be 0 there; profile on the shards");
         }
         if (request.level > 0 && request.database.equals("local")) {
-            throw ILLEGAL_OPERATION.because("the database local, which is this member's own, is not profiled");
+            throw ILLEGAL_OPERATION.because("The local database cannot be profiled");
         }
         ProfileSettings before = slow.of(request.database);
         BsonDocument reply = new BsonDocument("was", new BsonInt32(before.level()))

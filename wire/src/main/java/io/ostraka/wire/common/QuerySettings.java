@@ -67,7 +67,7 @@ public record QuerySettings(Map<String, BsonDocument> byHash) {
             }
             if (!own.isDocument() || !(own.asDocument().get("$db") instanceof BsonString database)) {
                 throw BAD_VALUE.because(
-                        "query settings are set for a find, distinct or aggregate with its $db, or for a queryShapeHash");
+                        "Query settings require a find, distinct or aggregate command with $db, or a queryShapeHash");
             }
             if (OWN_DATABASES.contains(database.getValue())) {
                 throw ErrorCode.location(
@@ -92,8 +92,8 @@ public record QuerySettings(Map<String, BsonDocument> byHash) {
                 };
                 if (!good) {
                     throw BAD_VALUE.because(
-                            "settings has indexHints: [{ns: {db, coll}, allowedIndexes: […]}], reject: true or false,"
-                                    + " queryFramework: \"classic\" or \"sbe\", and comment; not %s: %s",
+                            "'settings' accepts indexHints: [{ns: {db, coll}, allowedIndexes: […]}], reject: true or "
+                                    + "false, queryFramework: \"classic\" or \"sbe\", and comment; found %s: %s",
                             name, value);
                 }
             });
@@ -127,7 +127,7 @@ public record QuerySettings(Map<String, BsonDocument> byHash) {
         BsonDocument before = byHash.get(wanted.hash());
         if (before == null && wanted.query().isEmpty()) {
             throw BAD_VALUE.because(
-                    "nothing was ever set for the shape %s; give the query in its place", wanted.hash());
+                    "Query shape %s has no settings. Specify the query instead of its hash.", wanted.hash());
         }
         BsonDocument settings = before == null
                 ? new BsonDocument()
@@ -140,7 +140,7 @@ public record QuerySettings(Map<String, BsonDocument> byHash) {
             settings.put("indexHints", hints(settings.get("indexHints")));
         }
         if (settings.isEmpty()) {
-            throw ErrorCode.location(7746604, "the settings would be empty; removeQuerySettings takes them away");
+            throw ErrorCode.location(7746604, "Query settings cannot be empty; use removeQuerySettings to remove them");
         }
         BsonDocument shown =
                 new BsonDocument("queryShapeHash", new BsonString(wanted.hash())).append("settings", settings);
@@ -151,7 +151,7 @@ public record QuerySettings(Map<String, BsonDocument> byHash) {
         changed.put(wanted.hash(), shown);
         QuerySettings all = new QuerySettings(changed);
         if (new RawBuilder().put("all", all.toStored()).size() > BYTES_MAX) {
-            throw BAD_VALUE.because("query settings take %d MB at most; remove some", BYTES_MAX >> 20);
+            throw BAD_VALUE.because("Query settings exceed the limit of %d MB; remove some first", BYTES_MAX >> 20);
         }
         return all;
     }

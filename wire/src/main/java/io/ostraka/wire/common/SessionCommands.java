@@ -66,7 +66,7 @@ final class SessionCommands {
         List<RawDocument> all = new ArrayList<>();
         for (BsonValue session : list(fields, "session ids")) {
             if (!session.isDocument() || !session.asDocument().isBinary("id")) {
-                throw TYPE_MISMATCH.because("a session id has the form {id: UUID}");
+                throw TYPE_MISMATCH.because("A session ID must have the form {id: UUID}");
             }
             all.add(RawDocument.of(session.asDocument()));
         }
@@ -98,7 +98,7 @@ final class SessionCommands {
         List<Predicate<RawDocument>> patterns = new ArrayList<>();
         for (BsonValue pattern : list(fields, "patterns")) {
             if (!pattern.isDocument()) {
-                throw TYPE_MISMATCH.because("a pattern is a document: {lsid: {id: UUID}}, or {uid: digest}");
+                throw TYPE_MISMATCH.because("A session pattern must have the form {lsid: {id: UUID}} or {uid: digest}");
             }
             patterns.add(pattern(pattern.asDocument()));
         }

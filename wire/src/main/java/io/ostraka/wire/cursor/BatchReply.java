@@ -93,7 +93,7 @@ public final class BatchReply {
         }
         if (document.size() > MAX_DOCUMENT_BYTES) {
             throw BSON_OBJECT_TOO_LARGE.because(
-                    "A result of %d bytes is larger than %d; project or unwind what it gathers",
+                    "A result document of %d bytes is larger than the limit of %d. Reduce it with $project or $unwind.",
                     document.size(), MAX_DOCUMENT_BYTES);
         }
         BsonCheck.depth(document, BsonCheck.MAX_ANSWER_DEPTH);

@@ -91,7 +91,7 @@ public final class CursorRegistry implements AutoCloseable {
     private long add(Entry entry) {
         if (closed || open.size() >= limits.maxOpen()) {
             throw RESOURCE_EXHAUSTED.because(
-                    "%d cursors are open, which is the limit; read them to their end or close them", open.size());
+                    "Cannot open a cursor: the limit of %d is reached. Close unused cursors.", open.size());
         }
         entry.reserveBuffers();
         while (true) {
@@ -246,7 +246,7 @@ public final class CursorRegistry implements AutoCloseable {
                     : transaction.isPresent();
             if (inOther) {
                 throw OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
-                        "Cannot run getMore on cursor %d: a cursor is read in the transaction it was opened in", id);
+                        "Cannot run getMore on cursor %d: it was created in a different transaction context", id);
             }
             boolean other = lsid.isPresent()
                     && operation.options().lsid().isPresent()

@@ -50,7 +50,7 @@ public final class KillCursorsCommand implements Command<KillCursorsCommand.Requ
 
         for (BsonValue id : ids) {
             if (!id.isInt64()) {
-                throw TYPE_MISMATCH.because("BSON field 'killCursors.cursors' holds a value that is no 'long'");
+                throw TYPE_MISMATCH.because("BSON field 'killCursors.cursors' must contain only values of type 'long'");
             }
         }
         return new Request(

@@ -112,7 +112,7 @@ public enum Compressor {
             throw PROTOCOL_ERROR.because("a message compressed by %s cannot be read", word);
         }
         if (got != size) {
-            throw PROTOCOL_ERROR.because("a message compressed by %s is not as long as it says", word);
+            throw PROTOCOL_ERROR.because("A message compressed by %s does not match its declared length", word);
         }
     }
 

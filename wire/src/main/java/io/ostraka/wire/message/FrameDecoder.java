@@ -49,11 +49,11 @@ public final class FrameDecoder {
         int inner = Bytes.getInt(frame, HEADER);
         int size = Bytes.getInt(frame, HEADER + 4);
         if (inner == OpCode.COMPRESSED || size < 0 || size > MAX_BYTES - HEADER) {
-            throw new FrameException("a compressed message says it holds " + size + " bytes of kind " + inner);
+            throw new FrameException("a compressed message declares " + size + " bytes with opcode " + inner);
         }
         // A few bytes that claim to be megabytes are no message: the best ratio of all compressors here is below this.
         if ((long) size > 64 + 100_000L * (frame.length - HEADER - 9)) {
-            throw new FrameException("a compressed message says it holds " + size + " bytes");
+            throw new FrameException("a compressed message declares " + size + " bytes");
         }
         try {
             Compressor compressor = Compressor.of(frame[HEADER + 8]);
@@ -84,7 +84,7 @@ public final class FrameDecoder {
                     return new Incoming.Wrong(requestId, wrong, true, true);
                 }
             default:
-                throw new FrameException("messages of kind " + opCode + " are not understood");
+                throw new FrameException("messages with opcode " + opCode + " are not supported");
         }
     }
 
@@ -158,7 +158,7 @@ public final class FrameDecoder {
                 return i + 1;
             }
         }
-        throw PROTOCOL_ERROR.because("a name has no closing zero");
+        throw PROTOCOL_ERROR.because("a name has no null terminator");
     }
 
     /** Reads an OP_QUERY against a database's {@code $cmd}. */

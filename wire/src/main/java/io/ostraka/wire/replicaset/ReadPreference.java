@@ -57,8 +57,8 @@ record ReadPreference(Mode mode, List<BsonDocument> tags, long maxStalenessSecon
         long staleness = staleness(document.get("maxStalenessSeconds"));
         if (mode == Mode.PRIMARY && (staleness != ANY_STALENESS || tags.stream().anyMatch(set -> !set.isEmpty()))) {
             throw BAD_VALUE.because(
-                    "The read preference 'primary' takes neither tags nor maxStalenessSeconds: they choose among secondaries."
-                            + " Use another mode, or leave them out");
+                    "Read preference 'primary' cannot be combined with tags or maxStalenessSeconds. Use "
+                            + "another mode, or omit them.");
         }
         return new ReadPreference(mode, tags, staleness, raw);
     }

@@ -155,7 +155,7 @@ public record BulkWriteRequest(
             case "delete" -> Kind.DELETE;
             default ->
                 throw ErrorCode.IDL_UNKNOWN_FIELD.because(
-                        "BSON field 'bulkWrite.ops' entry %d begins with 'insert', 'update' or 'delete', not '%s'",
+                        "BSON field 'bulkWrite.ops' entry %d must start with 'insert', 'update' or 'delete', not '%s'",
                         place, name);
         };
         long which = fields.wholeNumber(name, -1);

@@ -25,8 +25,7 @@ public record CappedRequest(String database, String collection, String to, long 
         String to = fields.requiredString("toCollection");
         if (to.isEmpty() || to.equals(fields.collection())) {
             throw INVALID_OPTIONS.because(
-                    "'toCollection' must name a collection that does not exist yet, not '%s'; to make '%s' itself a"
-                            + " capped one use convertToCapped",
+                    "'toCollection' must be a new collection, not '%s'. To cap '%s' in place, use convertToCapped.",
                     to, fields.collection());
         }
         return new CappedRequest(fields.database(), fields.collection(), to, size(fields));

@@ -115,7 +115,7 @@ public record CollModRequest(
                 fields.string("viewOn"),
                 fields.documents("pipeline"));
         if (request.dryRun && request.index.filter(Index::unique).isEmpty()) {
-            throw INVALID_OPTIONS.because("'dryRun' asks whether an index could be made unique: name {unique: true}");
+            throw INVALID_OPTIONS.because("The collMod option 'dryRun' requires {unique: true}");
         }
         return request;
     }

@@ -15,7 +15,7 @@ final class QueryableEncryption {
     static void refuse(Fields fields, String name) {
         if (fields.raw(name) != null) {
             throw NOT_IMPLEMENTED.because(
-                    "'%s' belongs to Queryable Encryption, which is not here; use client-side field level encryption",
+                    "'%s' requires Queryable Encryption, which is not supported; use client-side field level encryption",
                     name);
         }
     }

@@ -76,7 +76,7 @@ public record UpdateRequest(
                 throw FAILED_TO_PARSE.because("the parameter 'upsertSupplied' needs the document 'c.new'");
             }
             if (statement.multi && statement.sort.isPresent()) {
-                throw FAILED_TO_PARSE.because("Cannot specify sort with multi=true: a sort chooses one document");
+                throw FAILED_TO_PARSE.because("Cannot specify sort with multi=true");
             }
             return statement;
         }

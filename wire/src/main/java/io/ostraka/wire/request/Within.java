@@ -41,7 +41,7 @@ public final class Within {
         List<KeyRange> ranges = new ArrayList<>();
         for (int i = 0; i + 1 < ends.size(); i += 2) {
             if (!(ends.get(i) instanceof BsonBinary min) || !(ends.get(i + 1) instanceof BsonBinary max)) {
-                throw FAILED_TO_PARSE.because("%s holds pairs of binary values", FIELD);
+                throw FAILED_TO_PARSE.because("%s must contain pairs of binary values", FIELD);
             }
             ranges.add(new KeyRange(min.getData(), max.getData()));
         }

@@ -57,7 +57,8 @@ final class ClusterHandshake {
             RawCursor version = body.find("v");
             if (version == null || version.type() != BsonType.INT32 || version.int32() != ClusterProtocol.VERSION) {
                 throw INCOMPATIBLE_SERVER_VERSION.because(
-                        "this process speaks version %d of the cluster's internal protocol", ClusterProtocol.VERSION);
+                        "This process supports only version %d of the internal cluster protocol",
+                        ClusterProtocol.VERSION);
             }
             clientNonce = bytes(body, "nonce");
             serverNonce = ClusterProtocol.nonce(ids);
@@ -68,7 +69,7 @@ final class ClusterHandshake {
                     .build();
         }
         if (clientNonce == null || !ClusterKey.same(key.clientProof(clientNonce, serverNonce), bytes(body, "proof"))) {
-            throw AUTHENTICATION_FAILED.because("the other end does not have this cluster's key");
+            throw AUTHENTICATION_FAILED.because("the remote host does not have this cluster's key");
         }
         proven = true;
         exclusive = body.get(ClusterProtocol.EXCLUSIVE) instanceof BsonBoolean said && said.getValue();

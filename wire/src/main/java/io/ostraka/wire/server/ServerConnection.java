@@ -7,6 +7,7 @@ import static io.ostraka.core.error.ErrorCode.UNSUPPORTED_OP_QUERY_COMMAND;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.wire.command.Client;
 import io.ostraka.wire.command.User;
 import io.ostraka.wire.message.ClusterProtocol;
@@ -94,7 +95,12 @@ final class ServerConnection {
                 open = serveNext();
             }
         } catch (FrameException bad) {
-            LOG.warn("closing the connection from {}: {}", link.remote(), bad.getMessage());
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_000_074,
+                    "Closing the connection from {remote}: {reason}",
+                    link.remote(),
+                    bad.getMessage());
         } catch (IOException ended) {
             LOG.debug("the connection from {} ended", link.remote(), ended);
         } finally {
@@ -130,7 +136,12 @@ final class ServerConnection {
     private boolean take(Incoming incoming) throws IOException {
         switch (incoming) {
             case Incoming.Wrong wrong -> {
-                LOG.info("bad message from {}: {}", link.remote(), wrong.error().getMessage());
+                LogEvent.log(
+                        LOG.atInfo(),
+                        20_000_073,
+                        "Bad message from {remote}: {reason}",
+                        link.remote(),
+                        wrong.error().getMessage());
                 refuse(wrong);
                 return !wrong.fatal();
             }
@@ -210,7 +221,12 @@ final class ServerConnection {
             send(FrameEncoder.encode(reply(msg.requestId(), answer)));
             return true;
         } catch (CommandException refused) {
-            LOG.warn("a process at {} is not of this cluster: {}", link.remote(), refused.getMessage());
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_000_072,
+                    "Cluster authentication of {remote} failed: {reason}",
+                    link.remote(),
+                    refused.getMessage());
             send(FrameEncoder.encode(reply(msg.requestId(), RawDocument.of(refused.toReply()))));
             return false;
         }
@@ -286,7 +302,7 @@ final class ServerConnection {
         CompletableFuture<CommandException> killed = running.get(request);
         if (killed != null) {
             boolean unused = killed.complete(
-                    INTERRUPTED.because("operation was interrupted: the process that asked does not wait any more"));
+                    INTERRUPTED.because("operation was interrupted: the requesting process cancelled it"));
         }
     }
 

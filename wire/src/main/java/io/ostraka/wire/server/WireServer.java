@@ -2,6 +2,7 @@ package io.ostraka.wire.server;
 
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.wire.auth.ClusterKey;
@@ -149,7 +150,12 @@ public final class WireServer implements AutoCloseable {
                                     loop.run();
                                     return;
                                 } catch (RuntimeException | Error e) {
-                                    LOG.error("Thread {} failed and will restart", name, e);
+                                    LogEvent.log(
+                                            LOG.atError(),
+                                            20_000_080,
+                                            "Thread {name} failed and will restart",
+                                            name,
+                                            e);
                                     pause();
                                 }
                             }
@@ -162,7 +168,7 @@ public final class WireServer implements AutoCloseable {
             try {
                 work.run();
             } catch (RuntimeException | Error bug) {
-                LOG.error("thread {} ended unexpectedly", name, bug);
+                LogEvent.log(LOG.atError(), 20_000_079, "Thread {name} ended unexpectedly", name, bug);
             } finally {
                 threads.remove(Thread.currentThread());
             }
@@ -177,7 +183,7 @@ public final class WireServer implements AutoCloseable {
                 if (acceptor.isClosed() || isClosing()) {
                     return;
                 }
-                LOG.warn("accepting a connection failed; trying again", failed);
+                LogEvent.log(LOG.atWarn(), 20_000_078, "Accepting a connection failed; trying again", failed);
                 pause(); // the usual cause is that no file handle is left, and asking at once asks in vain
             }
         }
@@ -240,7 +246,7 @@ public final class WireServer implements AutoCloseable {
         for (Operation operation : parts.operations().all()) {
             if (operation.client().connectionId() == connection.client().connectionId()) {
                 operation.kill(io.ostraka.core.error.ErrorCode.CLIENT_DISCONNECT.because(
-                        "the connection of the operation's client was closed"));
+                        "The operation was interrupted because its client disconnected"));
             }
         }
     }
@@ -259,16 +265,18 @@ public final class WireServer implements AutoCloseable {
                             now,
                             link.sendingSinceNanos(),
                             parts.limits().sends(),
-                            "it does not take its answers");
+                            "the client is not reading its replies");
                     endIfSlow(
                             link,
                             now,
                             link.receivingSinceNanos(),
                             parts.limits().receives(),
-                            "a message began and did not end in time");
+                            "timed out waiting for the rest of a message");
                     if (connection.stallsOthers()) {
-                        LOG.warn(
-                                "Closing the stalled connection from {}: other requests wait for its memory",
+                        LogEvent.log(
+                                LOG.atWarn(),
+                                20_000_077,
+                                "Closing the stalled connection from {remote}: other requests wait for its memory",
                                 link.remote());
                         link.close();
                     }
@@ -284,7 +292,8 @@ public final class WireServer implements AutoCloseable {
 
     private static void endIfSlow(Link link, long now, long since, Duration within, String why) {
         if (since != 0 && now - since > within.toNanos()) {
-            LOG.info("closing the connection from {}: {}", link.remote(), why);
+            LogEvent.log(
+                    LOG.atInfo(), 20_000_076, "Closing the connection from {remote}: {reason}", link.remote(), why);
             link.close();
         }
     }
@@ -305,7 +314,8 @@ public final class WireServer implements AutoCloseable {
             join(thread, deadline);
         }
         if (!threads.isEmpty()) {
-            LOG.warn("{} requests did not end when the server closed", threads.size());
+            LogEvent.log(
+                    LOG.atWarn(), 20_000_075, "{count} requests did not end when the server closed", threads.size());
             threads.forEach(Thread::interrupt);
         }
     }

@@ -35,7 +35,7 @@ public final class InMemoryNetwork implements Network {
     /** A network of its own: other addresses cannot be reached. */
     public static InMemoryNetwork alone() {
         return new InMemoryNetwork((address, within) -> {
-            throw new ConnectException("nobody listens on " + address);
+            throw new ConnectException("connection refused by " + address);
         });
     }
 
@@ -53,7 +53,7 @@ public final class InMemoryNetwork implements Network {
         server.other = client;
         if (!there.arrived.offer(Optional.of(server)) || there.closed) {
             client.close();
-            throw new ConnectException("nobody accepts connections on " + address);
+            throw new ConnectException("connection not accepted by " + address);
         }
         return client;
     }
@@ -62,7 +62,7 @@ public final class InMemoryNetwork implements Network {
     public Acceptor listen(String address) throws IOException {
         Listening acceptor = new Listening(address);
         if (listening.putIfAbsent(address, acceptor) != null) {
-            throw new IOException("somebody listens on " + address + " already");
+            throw new IOException("address already in use: " + address + " already");
         }
         return acceptor;
     }

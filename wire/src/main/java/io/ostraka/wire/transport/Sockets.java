@@ -27,7 +27,7 @@ public final class Sockets implements Transport {
     public Link connect(String address, Duration within) throws IOException {
         int colon = address.lastIndexOf(':');
         if (colon <= 0) {
-            throw new IOException("'" + address + "' is no address of the form host:port");
+            throw new IOException("'" + address + "' is not an address of the form host:port");
         }
         String host = address.substring(0, colon).replace("[", "").replace("]", "");
         int port;

@@ -97,7 +97,7 @@ public record ChangeStreamRequest(
                 case "startAtOperationTime" -> {
                     starts++;
                     if (!(value instanceof BsonTimestamp time)) {
-                        throw TYPE_MISMATCH.because("startAtOperationTime is a timestamp");
+                        throw TYPE_MISMATCH.because("startAtOperationTime must be a timestamp");
                     }
                     start = Optional.of(ResumeToken.highWater(time.getValue() - 1));
                 }
@@ -143,7 +143,7 @@ public record ChangeStreamRequest(
 
     private static ResumeToken place(String option, BsonValue value) {
         if (!value.isDocument()) {
-            throw TYPE_MISMATCH.because("%s is the token of an event: {_data: text}", option);
+            throw TYPE_MISMATCH.because("%s must be a resume token of the form {_data: string}", option);
         }
         ResumeToken token = ResumeToken.of(RawDocument.of(value.asDocument()));
         if (token.kind() == ResumeToken.Kind.INVALIDATE && option.equals("resumeAfter")) {

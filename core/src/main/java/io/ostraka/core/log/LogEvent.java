@@ -1,0 +1,35 @@
+package io.ostraka.core.log;
+
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/** Logs events with a stable ID and named attributes. IDs from 20,000,001 are Ostraka's own and are never reused. */
+@NullMarked
+public final class LogEvent {
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
+
+    private LogEvent() {}
+
+    /**
+     * Logs an event.
+     *
+     * @param template the message; each {@code {name}} is replaced by the next value, which also becomes an attribute
+     * @param values one for each placeholder, optionally followed by the cause
+     */
+    public static void log(LoggingEventBuilder level, int id, String template, @Nullable Object... values) {
+        LoggingEventBuilder event = level.addKeyValue("id", id);
+        Matcher placeholders = PLACEHOLDER.matcher(template);
+        int next = 0;
+        while (placeholders.find()) {
+            event = event.addKeyValue(placeholders.group(1), values[next]).addArgument(values[next]);
+            next++;
+        }
+        if (next < values.length && values[next] instanceof Throwable cause) {
+            event = event.setCause(cause);
+        }
+        event.log(placeholders.replaceAll("{}"));
+    }
+}

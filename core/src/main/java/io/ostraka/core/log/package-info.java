@@ -1,0 +1,2 @@
+/** Structured log events with stable IDs. */
+package io.ostraka.core.log;
