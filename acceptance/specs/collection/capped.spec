@@ -129,6 +129,7 @@ when { find: "log", tailable: true, sort: { _id: 1 } }
 fails BadValue
 when { find: "log", tailable: true, sort: { $natural: -1 } }
 fails BadValue
+differs Options that cannot take effect
 when { find: "log", tailable: true, hint: { _id: 1 } }
 fails BadValue
 when { find: "log", awaitData: true }
@@ -159,7 +160,7 @@ then { capped: true, nindexes: 1, maxSize: 8192 }
 when { cloneCollectionAsCapped: "plain", toCollection: "log", size: 8000 }
 fails NamespaceExists
 when { cloneCollectionAsCapped: "plain", toCollection: "plain", size: 8000 }
-fails InvalidOptions
+fails NamespaceExists
 when { cloneCollectionAsCapped: "missing", toCollection: "copy2", size: 8000 }
 fails NamespaceNotFound
 when { convertToCapped: "plain", size: 100000 }
@@ -170,11 +171,11 @@ then { capped: true, count: 3, nindexes: 2, maxSize: 100096 }
 when { convertToCapped: "missing", size: 100000 }
 fails NamespaceNotFound
 when { convertToCapped: "plain" }
-fails IDLFailedToParse
+fails InvalidOptions
 when { convertToCapped: "plain", size: 0 }
 fails InvalidOptions
 when { convertToCapped: "plain", size: -1 }
-then { code: 2 }
+fails InvalidOptions
 when { create: "shown", viewOn: "plain" }
 then { ok: 1 }
 when { convertToCapped: "shown", size: 100000 }

@@ -1,10 +1,9 @@
 package io.ostraka.wire.request;
 
-import static io.ostraka.core.error.ErrorCode.IDL_FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.wire.command.Fields;
-import java.util.OptionalLong;
 
 /**
  * {@code convertToCapped} and {@code cloneCollectionAsCapped}.
@@ -24,7 +23,7 @@ public record CappedRequest(String database, String collection, String to, long 
         fields.bool("temp", false);
         String to = fields.requiredString("toCollection");
         if (to.isEmpty() || to.equals(fields.collection())) {
-            throw INVALID_OPTIONS.because(
+            throw ErrorCode.NAMESPACE_EXISTS.because(
                     "'toCollection' must be a new collection, not '%s'. To cap '%s' in place, use convertToCapped.",
                     to, fields.collection());
         }
@@ -32,13 +31,10 @@ public record CappedRequest(String database, String collection, String to, long 
     }
 
     private static long size(Fields fields) {
-        OptionalLong size = fields.countLong("size");
-        if (size.isEmpty()) {
-            throw IDL_FAILED_TO_PARSE.because("BSON field 'size' is missing but a required field");
-        }
-        if (size.getAsLong() == 0) {
+        long size = fields.wholeNumber("size", 0);
+        if (size <= 0) {
             throw INVALID_OPTIONS.because("Capped collection size must be greater than zero");
         }
-        return size.getAsLong();
+        return size;
     }
 }
