@@ -300,6 +300,8 @@ public final class EmbeddedCluster implements AutoCloseable {
                 "admin",
                 new BsonDocument("update", new BsonString("ostraka"))
                         .append("updates", new BsonArray(List.of(update))));
+        // Left in place, it would be dumped with the user's data and collide in a restore into another cluster.
+        callRouter("admin", new BsonDocument("drop", new BsonString("ostraka")));
     }
 
     /** Where clients connect: all routers. */
