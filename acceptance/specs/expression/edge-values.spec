@@ -40,3 +40,5 @@ values
   { $size: { $range: [0, 1100000] } } -> 1100000
   { $size: { $range: [0, 6600000] } } -> fails ExceededMemoryLimit
   { $reduce: { input: { $range: [0, 5000] }, initialValue: [], in: ["$$value"] } } -> fails Overflow
+  { $add: ["$none", { $divide: ["$_id", 0] }] } -> null
+  { $avg: [NumberDecimal("9.25"), 5, 5.8] } -> NumberDecimal("6.68333333333333327412143868665832")

@@ -29,3 +29,4 @@ pipelines
   [{ $sort: { _id: 1 } }, { $set: { x: 0 } }, { $setWindowFields: { sortBy: { x: 1 }, output: { c: { $count: {}, window: { range: ["unbounded", "current"] } } } } }, { $replaceWith: { c: "$c" } }] -> [{ c: 1 }, { c: 2 }, { c: 3 }]
   [{ $sort: { _id: 1 } }, { $fill: { output: { o: { method: "locf" } } } }, { $skip: 2 }] -> [{ _id: 3, g: 1, n: 2, o: [] }]
   [{ $unwind: { path: "$o", includeArrayIndex: "a\u0000b" } }] -> fails Location16411
+  [{ $match: { _id: 0 } }, { $densify: { field: "n", range: { step: 1, bounds: [0, 2] } } }] -> [{ n: 0 }, { n: 1 }]

@@ -38,6 +38,7 @@ final class AggregationDifferences {
     private static final Pattern LONG_MONTH_NAME = Pattern.compile("\"\\d{4}-[A-Za-z]{5,}-\\d");
     private static final Pattern CURRENT_IN_RANGE =
             Pattern.compile("\"sortBy\": \\{\"(\\w+)\".*\"range\": \\[[^]]*\"current\"");
+    private static final Pattern REPEATED_UNSET = Pattern.compile("\"\\$unset\": \\[(\"\\w+\"), \\1]");
     private static final Pattern STATISTICS = operators("stdDev(Pop|Samp)|covariance(Pop|Samp)");
 
     /** Errors of MongoDB for input to which Ostraka gives a meaning. */
@@ -58,7 +59,11 @@ final class AggregationDifferences {
         }
         return switch (difference.kind()) {
             case VALUE -> valueSubject(difference, command);
-            case WRITE -> Optional.of("Lenient aggregation arguments").filter(_ -> lenientMerge(difference, command));
+            case WRITE ->
+                Optional.of("Lenient aggregation arguments")
+                        .filter(_ -> (difference.mongodb().codes().equals(List.of(31250))
+                                        && REPEATED_UNSET.matcher(command).find())
+                                || lenientMerge(difference, command));
             case ACCEPTED ->
                 Optional.of("Lenient aggregation arguments")
                         .filter(_ -> lenientMerge(difference, command)

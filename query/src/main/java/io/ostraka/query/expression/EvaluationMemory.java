@@ -7,7 +7,9 @@ import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.value.ValueSize;
 import org.bson.BsonArray;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonNumber;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -22,6 +24,7 @@ final class EvaluationMemory implements AutoCloseable {
     /** Decoding a smaller document cannot fill a step of the budget by much, so it is not measured. */
     private static final int SMALL_DOCUMENT_BYTES = 32 << 10;
 
+    private static final int SMALL_OPERANDS = 64;
     private static final int WORK_BETWEEN_CHECKS = 4096;
     private static final int ENTRY_HEAP_BYTES = 128;
     private static final int PAIR_HEAP_BYTES = 320;
@@ -51,7 +54,9 @@ final class EvaluationMemory implements AutoCloseable {
 
     /** Releases everything since the mark except the result, and checks the result against the limits. */
     BsonValue keep(long mark, String operator, BsonValue result) {
-        if (result.isNumber() || result.isBoolean()) {
+        if (result instanceof BsonNumber
+                || result instanceof BsonBoolean
+                || (result instanceof BsonString text && text.getValue().length() < SMALL_OPERANDS)) {
             held = mark;
             addWork(1);
             return result;
@@ -116,7 +121,7 @@ final class EvaluationMemory implements AutoCloseable {
                 characters += text.getValue().length();
             }
         }
-        if (elements + characters == 0) {
+        if (elements + characters < SMALL_OPERANDS) {
             return;
         }
         addWork(elements + characters / ValueSize.VALUE_BYTES);

@@ -15,6 +15,8 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
+import java.util.Arrays;
+import java.util.Set;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
@@ -22,6 +24,9 @@ import org.bson.BsonValue;
 
 /** Evaluates expressions on a scope. What has no value is {@link Values#MISSING}. */
 public final class Evaluator {
+    /** Functions whose operands after the first null are not evaluated. */
+    private static final Set<String> STOP_AT_NULL = Set.of("$add", "$multiply", "$concat", "$concatArrays");
+
     private final EvaluationMemory memory;
 
     private Evaluator(EvaluationMemory memory) {
@@ -189,6 +194,11 @@ public final class Evaluator {
         BsonValue[] arguments = new BsonValue[call.arguments().size()];
         for (int i = 0; i < arguments.length; i++) {
             arguments[i] = value(call.arguments().get(i), scope);
+            if (i + 1 < arguments.length
+                    && Values.isNullish(arguments[i])
+                    && STOP_AT_NULL.contains(call.function().name())) {
+                arguments = Arrays.copyOf(arguments, i + 1);
+            }
         }
         memory.beforeCalling(call.function().name(), arguments);
         return call.function().body().apply(arguments, scope.context());

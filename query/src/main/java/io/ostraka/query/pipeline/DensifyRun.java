@@ -39,7 +39,11 @@ final class DensifyRun implements StageStreams.Held {
     }
 
     Iterator<RawDocument> run(DocumentStream input) {
-        return StageStreams.flat(sort.of(looking(input)), this::densify);
+        Iterator<List<RawDocument>> partitions = sort.of(looking(input));
+        if (!partitions.hasNext() && stage.partitionBy().isEmpty()) {
+            return densify(List.of());
+        }
+        return StageStreams.flat(partitions, this::densify);
     }
 
     @Override
@@ -122,10 +126,13 @@ final class DensifyRun implements StageStreams.Held {
 
     /** Nothing where there is no value to begin at. Those without one come first in a partition. */
     private Optional<Grid> grid(List<RawDocument> partition) {
-        RawDocument like = partition.getFirst();
+        RawDocument like = partition.isEmpty() ? RawDocument.EMPTY : partition.getFirst();
         return switch (stage.bounds()) {
             case Stage.Densify.Between(var from, var to) -> Optional.of(new Grid(from, to, false, like));
-            case Stage.Densify.Full() -> Optional.ofNullable(least).map(from -> new Grid(from, most, true, like));
+            case Stage.Densify.Full() ->
+                Optional.ofNullable(least)
+                        .filter(_ -> !Values.isNullish(value(partition.getLast(), stage.field())))
+                        .map(from -> new Grid(from, most, true, like));
             case Stage.Densify.OfPartition() -> {
                 int first = 0;
                 while (first < partition.size() && Values.isNullish(value(partition.get(first), stage.field()))) {

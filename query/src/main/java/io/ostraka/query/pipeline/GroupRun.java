@@ -34,7 +34,17 @@ import org.bson.BsonValue;
 final class GroupRun implements StageStreams.Held {
     private static final int GROUP_OVERHEAD_BYTES = 160;
 
-    private record Member(BsonValue id, Accumulator[] fields) {
+    private static final class Member {
+        final BsonValue id;
+        final Accumulator[] fields;
+        long accountedBytes;
+        long accountedHeapBytes;
+
+        Member(BsonValue id, Accumulator[] fields) {
+            this.id = id;
+            this.fields = fields;
+        }
+
         long bytes() {
             long bytes = 0;
             for (Accumulator field : fields) {
@@ -195,11 +205,8 @@ final class GroupRun implements StageStreams.Held {
         if (member == null) {
             member = begun(id);
             groups.put(key, member);
-            bytes += 2L * key.bytes().length + GROUP_OVERHEAD_BYTES + member.bytes();
-            heapBytes += new ValueSize("$group").add(id).heapBytes()
-                    + key.bytes().length
-                    + GROUP_OVERHEAD_BYTES
-                    + member.heapBytes();
+            bytes += 2L * key.bytes().length + GROUP_OVERHEAD_BYTES;
+            heapBytes += new ValueSize("$group").add(id).heapBytes() + key.bytes().length + GROUP_OVERHEAD_BYTES;
         }
         return member;
     }
@@ -208,8 +215,7 @@ final class GroupRun implements StageStreams.Held {
         Scope scope = new Scope(document, context);
         BsonValue id = key(scope);
         Member member = member(Values.isMissing(id) ? BsonNull.VALUE : id);
-        bytes -= member.bytes();
-        heapBytes -= member.heapBytes();
+
         for (int i = 0; i < member.fields.length; i++) {
             Accumulating.add(group.fields().get(i), member.fields[i], document, scope);
         }
@@ -231,10 +237,9 @@ final class GroupRun implements StageStreams.Held {
             throw notPartial();
         }
         Member member = member(id);
-        bytes -= member.bytes();
-        heapBytes -= member.heapBytes();
+
         if (partial.size() > OperatorMemory.STEP_BYTES) {
-            memory.hold(heapBytes + member.heapBytes() + ValueSize.decodedBytes(partial, false));
+            memory.hold(heapBytes + ValueSize.decodedBytes(partial, false));
         }
         combine(member, partial);
         account(member);
@@ -260,8 +265,13 @@ final class GroupRun implements StageStreams.Held {
 
     private void account(Member member) {
         long own = member.bytes();
-        bytes += own;
-        heapBytes += member.heapBytes();
+        if (own != member.accountedBytes) {
+            long heap = member.heapBytes();
+            bytes += own - member.accountedBytes;
+            heapBytes += heap - member.accountedHeapBytes;
+            member.accountedBytes = own;
+            member.accountedHeapBytes = heap;
+        }
         largestGroup = Math.max(largestGroup, own);
         if (bytes > context.limits().groupBytesMax()
                 || memory.mustSpill(heapBytes + OperatorMemory.ENCODING_COPIES * largestGroup)) {

@@ -63,6 +63,9 @@ public final class OperatorMemory implements AutoCloseable {
 
     /** Reserves memory for data that can move to disk. Returns true if the caller must spill it instead. */
     public boolean mustSpill(long bytes) {
+        if (bytes >= reserved && bytes < reserved + STEP_BYTES) {
+            return false;
+        }
         if (!context.spill().isThere()) {
             hold(bytes);
             return false;

@@ -58,8 +58,7 @@ public final class Total {
     /** The sum so far; int32 zero of nothing. */
     public BsonValue value() {
         if (anyDecimal) {
-            BsonValue sum =
-                    Double.isFinite(real) ? Arithmetic.toDecimal(decimal.add(binarySum())) : Arithmetic.toDecimal(real);
+            BsonValue sum = Double.isFinite(real) ? decimalSum() : Arithmetic.toDecimal(real);
             return special == null ? sum : Decimals.add(sum, special);
         }
         if (anyDouble) {
@@ -72,6 +71,18 @@ public final class Total {
             return new BsonDouble(whole.doubleValue());
         }
         return anyLong ? new BsonInt64(whole.longValue()) : Values.integer(whole.longValue());
+    }
+
+    /** MongoDB's last digit results from adding the binary sum as two doubles, the larger one first. */
+    private BsonValue decimalSum() {
+        BigDecimal exact = binarySum();
+        double high = exact.doubleValue();
+        BsonValue sum = Decimals.add(Arithmetic.toDecimal(decimal), Decimals.precise(high));
+        return Double.isFinite(high)
+                ? Decimals.add(
+                        sum,
+                        Decimals.precise(exact.subtract(new BigDecimal(high)).doubleValue()))
+                : sum;
     }
 
     /** The exact sum of the integers and the finite doubles. */
