@@ -3,6 +3,9 @@
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
+# Maven arguments may select modules, and the linter needs all of them.
+case "$*" in "" | --long) lint=true ;; *) lint=false ;; esac
+
 excluded=long,reference
 case "${1:-}" in
   --long) shift; excluded=reference; set -- -Pecosystem "$@" ;;
@@ -48,6 +51,7 @@ log=$(mktemp)
 times=$(mktemp)
 "$mvn" -B -ntp verify -Dtest.excludedGroups="$excluded" "$@" 2>&1 | tee "$log"
 status=${PIPESTATUS[0]}
+if [ "$status" = 0 ] && [ "$lint" = true ]; then bash config/lint/check.sh || status=1; fi
 
 # Seconds by group: a module's own tests are one group, the acceptance tests are grouped by package.
 # From the lines printed, not from the reports: classes with tests of two engines write one report over the other.

@@ -12,7 +12,7 @@ fails SearchNotEnabled
 differs Features of later versions
 when { aggregate: "things", pipeline: [{ $rankFusion: { input: { pipelines: { a: [{ $sort: { _id: 1 } }] } } } }], cursor: {} }
 fails Location40324
-differs Options that protect (--auth, --tlsMode ...)
+differs Authentication and TLS
 when { createUser: "ada", pwd: "x", roles: [] }
 fails CommandNotFound
 differs Queryable Encryption

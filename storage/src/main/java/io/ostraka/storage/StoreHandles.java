@@ -55,7 +55,7 @@ record StoreHandles(
             RocksDB store = RocksDB.open(databaseOptions, folder.toString(), families, all);
             Map<Family, ColumnFamilyHandle> handles = new EnumMap<>(Family.class);
             for (Family family : Family.values()) {
-                handles.put(family, all.get(family.ordinal() + 1));
+                handles.put(family, all.get(handles.size() + 1));
             }
             try {
                 StoreIntegrity.verifyTables(folder, store, limits.verifyBytes());

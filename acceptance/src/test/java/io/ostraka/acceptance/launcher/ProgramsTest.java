@@ -287,9 +287,9 @@ class ProgramsTest {
     @Test
     void badOptionsAreSentences() throws IOException {
         expect(2, "Did you mean --dbpath?", "mongod", "--dbpth", "x");
-        expect(2, "--auth is refused: there is no access control", "mongod", "--auth");
-        expect(2, "--tlsMode is refused: connections are not encrypted", "mongos", "--tlsMode", "requireTLS");
-        expect(2, "--keyFile is refused", "mongod", "--keyFile", "k");
+        expect(2, "--auth is not supported: there is no access control", "mongod", "--auth");
+        expect(2, "--tlsMode is not supported: connections are not encrypted", "mongos", "--tlsMode", "requireTLS");
+        expect(2, "--keyFile is not supported", "mongod", "--keyFile", "k");
         expect(2, "mongos needs --configdb", "mongos");
         expect(2, "--shardsvr needs --replSet", "mongod", "--shardsvr");
         expect(2, "--port must be from 0 to 65535", "mongod", "--port", "70000");
@@ -297,7 +297,7 @@ class ProgramsTest {
         expect(2, "--profileFilter must be a filter", "mongod", "--profileFilter", "{$x: 1}");
         expect(2, "--shards must be from 1 to 100", "cluster", "--shards", "0");
         expect(2, "Unknown option: '--shardz'", "cluster", "--shardz");
-        expect(2, "'serve' is no command", "serve");
+        expect(2, "'serve' is not a command", "serve");
         expect(
                 100,
                 "does not exist",

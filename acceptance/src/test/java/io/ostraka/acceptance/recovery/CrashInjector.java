@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.jdi.Bootstrap;
 import com.sun.jdi.IncompatibleThreadStateException;
+import com.sun.jdi.ReferenceType;
 import com.sun.jdi.VMDisconnectedException;
 import com.sun.jdi.VirtualMachine;
 import com.sun.jdi.connect.AttachingConnector;
 import com.sun.jdi.event.BreakpointEvent;
+import com.sun.jdi.event.ClassPrepareEvent;
 import io.ostraka.acceptance.support.Awaiting;
 import java.util.HashMap;
 import java.util.Map;
@@ -43,12 +45,21 @@ final class CrashInjector implements AutoCloseable {
         arguments.get("hostname").setValue("127.0.0.1");
         arguments.get("port").setValue(Integer.toString(victim.debugPort()));
         debuggee = connector.attach(arguments);
-        DURABLE_OPERATIONS.forEach((type, names) -> debuggee.classesByName(type).getFirst().methods().stream()
-                .filter(method -> names.contains(method.name()))
+        for (String type : DURABLE_OPERATIONS.keySet()) {
+            var whenLoaded = debuggee.eventRequestManager().createClassPrepareRequest();
+            whenLoaded.addClassFilter(type);
+            whenLoaded.enable();
+            debuggee.classesByName(type).forEach(this::setBreakpoints);
+        }
+        listener = Thread.ofPlatform().daemon().start(() -> listen(victim, crashesAt));
+    }
+
+    private void setBreakpoints(ReferenceType type) {
+        type.methods().stream()
+                .filter(method -> DURABLE_OPERATIONS.get(type.name()).contains(method.name()))
                 .forEach(method -> debuggee.eventRequestManager()
                         .createBreakpointRequest(method.location())
-                        .enable()));
-        listener = Thread.ofPlatform().daemon().start(() -> listen(victim, crashesAt));
+                        .enable());
     }
 
     private void listen(Mongod victim, Predicate<String> crashesAt) {
@@ -56,7 +67,9 @@ final class CrashInjector implements AutoCloseable {
             while (true) {
                 var events = debuggee.eventQueue().remove();
                 for (var event : events) {
-                    if (event instanceof BreakpointEvent breakpoint) {
+                    if (event instanceof ClassPrepareEvent loaded) {
+                        setBreakpoints(loaded.referenceType());
+                    } else if (event instanceof BreakpointEvent breakpoint) {
                         String stack = breakpoint.thread().frames().stream()
                                 .map(frame -> frame.location().declaringType().name() + "."
                                         + frame.location().method().name() + ":"

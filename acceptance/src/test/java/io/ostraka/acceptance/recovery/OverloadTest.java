@@ -15,6 +15,7 @@ import io.ostraka.wire.message.FrameEncoder;
 import io.ostraka.wire.message.Message;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -73,7 +74,7 @@ class OverloadTest {
         List<Socket> connections = new ArrayList<>();
         try {
             for (int i = 0; i < clients; i++) {
-                connections.add(new Socket("127.0.0.1", port));
+                connections.add(new Socket(InetAddress.getLoopbackAddress(), port));
             }
             byte[] insert =
                     frame(new Document("insert", "c").append("documents", List.of(new Document("payload", PAYLOAD))));

@@ -52,7 +52,6 @@ final class CollectionStats {
                 .map(this::storageBytes)
                 .orElse(totals.bytes());
         row.put("storageSize", Values.integer(storage / scale))
-                .put("freeStorageSize", 0)
                 .put("capped", collection.flatMap(CollectionEntry::capped).isPresent());
         collection
                 .flatMap(CollectionEntry::capped)

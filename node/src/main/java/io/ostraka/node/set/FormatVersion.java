@@ -61,7 +61,7 @@ public final class FormatVersion {
                 return Optional.of(member.host());
             }
         }
-        boolean unused = set.write().run(List.of(ReplicaSet.CONFIG), List.of(), operation, write -> {
+        var _ = set.write().run(List.of(ReplicaSet.CONFIG), List.of(), operation, write -> {
             write.put(ReplicaSet.CONFIG, StoredFormat.document(Stamp.FORMAT));
             return true;
         });

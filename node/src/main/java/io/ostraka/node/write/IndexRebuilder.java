@@ -63,7 +63,7 @@ final class IndexRebuilder {
     }
 
     private void replace(Namespace namespace, int ident, UnaryOperator<IndexEntry> change, Operation operation) {
-        boolean unused = parts.collections().change(namespace, operation, (_, existing, changes) -> {
+        var _ = parts.collections().change(namespace, operation, (_, existing, changes) -> {
             CollectionEntry collection = IndexWriter.present(existing, namespace);
             IndexEntry next = change.apply(IndexWriter.find(collection, ident));
             if (next.ident() != ident) {

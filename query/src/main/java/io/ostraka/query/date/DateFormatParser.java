@@ -11,8 +11,10 @@ import java.time.temporal.TemporalAdjusters;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.NullMarked;
 
 /** A text that is read by a pattern of percent signs. Once, by one thread. */
+@NullMarked
 public final class DateFormatParser {
     private static final int UNKNOWN = -1;
     private static final Pattern ZONE = Pattern.compile(DateFields.ZONE, Pattern.CASE_INSENSITIVE);

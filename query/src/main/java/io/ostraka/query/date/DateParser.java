@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.temporal.ChronoField;
 import java.time.temporal.TemporalAdjusters;
 import java.util.List;
 import java.util.Locale;
@@ -117,7 +118,7 @@ public final class DateParser {
                 date.atTime(time == null ? LocalTime.MIDNIGHT : time).plus(extraTime);
         long millis = (zone == null ? given : zone).toMillis(local);
         // Microseconds are truncated towards the epoch.
-        return millis < 0 && local.getNano() % 1_000_000 != 0 ? millis + 1 : millis;
+        return millis < 0 && local.get(ChronoField.NANO_OF_SECOND) % 1_000_000 != 0 ? millis + 1 : millis;
     }
 
     private boolean apply(List<Rule> rules) {

@@ -1,6 +1,7 @@
 package io.ostraka.query.filter;
 
 import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.run.RunContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ public final class PartialIndexMatcher {
         return switch (filter) {
             case Filter.And(var all) -> all.stream().allMatch(PartialIndexMatcher::holdsAllMatches);
             case Filter.Or(var any) -> any.stream().allMatch(PartialIndexMatcher::holdsAllMatches);
-            case Filter.Field(var unused, ValueTest.In in) ->
+            case Filter.Field(FieldPath _, ValueTest.In in) ->
                 in.patterns().stream()
                         .map(ValueTest.Matches::pattern)
                         .noneMatch(pattern -> pattern.contains("\\") || pattern.contains("[:"));

@@ -35,7 +35,7 @@ record Utf8Text(byte[] bytes, int begin, int end) {
         int length = Math.min(4, after(at) - at);
         int c = bytes[at] & 0x7F >> length;
         for (int i = 1; i < length; i++) {
-            c = c << 6 | bytes[at + i] & 0x3F;
+            c = (c << 6) | (bytes[at + i] & 0x3F);
         }
         return length > 1 && c <= Character.MAX_CODE_POINT ? c : 0xFFFD;
     }

@@ -40,7 +40,7 @@ import org.bson.BsonValue;
  */
 final class StatsCommands {
     private static final Set<String> SUMMED_OF_COLLECTIONS =
-            Set.of("count", "size", "storageSize", "freeStorageSize", "totalIndexSize", "totalSize", "numOrphanDocs");
+            Set.of("count", "size", "storageSize", "totalIndexSize", "totalSize", "numOrphanDocs");
     private static final Set<String> SUMMED_OF_DATABASES = Set.of(
             "objects",
             "dataSize",

@@ -14,6 +14,8 @@ import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client's read preference.
@@ -22,6 +24,7 @@ import org.bson.BsonValue;
  * @param maxStalenessSeconds how far a secondary may be behind; -1 for any
  * @param raw as the client sent it
  */
+@NullMarked
 record ReadPreference(Mode mode, List<BsonDocument> tags, long maxStalenessSeconds, RawDocument raw) {
     enum Mode {
         PRIMARY,
@@ -63,7 +66,7 @@ record ReadPreference(Mode mode, List<BsonDocument> tags, long maxStalenessSecon
         return new ReadPreference(mode, tags, staleness, raw);
     }
 
-    private static List<BsonDocument> tags(BsonValue value) {
+    private static List<BsonDocument> tags(@Nullable BsonValue value) {
         if (value == null) {
             return List.of();
         }
@@ -74,7 +77,7 @@ record ReadPreference(Mode mode, List<BsonDocument> tags, long maxStalenessSecon
         return sets.stream().map(BsonValue::asDocument).toList();
     }
 
-    private static long staleness(BsonValue value) {
+    private static long staleness(@Nullable BsonValue value) {
         if (value == null) {
             return ANY_STALENESS;
         }

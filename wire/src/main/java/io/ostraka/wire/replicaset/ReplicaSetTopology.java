@@ -14,8 +14,10 @@ import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
 
 /** The state of a replica set's readable members at one time, for server selection. */
+@NullMarked
 record ReplicaSetTopology(List<MemberState> members, long atNanos) {
     static final ReplicaSetTopology UNKNOWN = new ReplicaSetTopology(List.of(), 0);
 

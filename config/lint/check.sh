@@ -1,0 +1,30 @@
+#!/usr/bin/env bash
+# Checks the classes that are not in legacy-classes.txt with Error Prone's defaults, NullAway (source) and
+# forbidden-apis (tests; Maven checks the source). Runs after Maven has compiled every module.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+out=target/lint
+rm -rf "$out" && mkdir -p "$out/main" "$out/test"
+
+"${OSTRAKA_MAVEN:-mvn}" -q -B -Dquick -f config/lint/pom.xml dependency:build-classpath -Dmdep.outputFile="$PWD/$out/tools"
+tools=$(cat "$out/tools")
+classpath=$(printf '%s:' */target/classes */target/test-classes)$(cat acceptance/target/classpath)
+jvm=$(sed 's/^/-J/' .mvn/jvm.config)
+
+check() {
+  for compiled in */target/test-classes; do
+    sources=${compiled%%/*}/src/$1
+    if [ -d "$sources" ] && [ "${compiled%%/*}" != ecosystem ]; then find "$sources" -name '*.java' ! -name package-info.java; fi
+  done | awk -F/ 'NR == FNR { legacy[$0 ".java"]; next } !(($1 "/" $NF) in legacy)' config/lint/legacy-classes.txt - > "$out/$1.txt"
+  # shellcheck disable=SC2086
+  "$JAVA_HOME/bin/javac" $jvm -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -encoding UTF-8 -Xmaxwarns 1000 -proc:none \
+    -XDcompilePolicy=simple -XDaddTypeAnnotationsToSymbol=true --should-stop=ifError=FLOW -processorpath "$tools" \
+    "-Xplugin:ErrorProne -XepAllErrorsAsWarnings -XepOpt:NullAway:OnlyNullMarked=true $2" -cp "$classpath" -d "$out/$1" "@$out/$1.txt" 2>&1 | tee "$out/$1.log"
+  # -Werror would stop at the first finding.
+  ! grep -q "warning:" "$out/$1.log"
+}
+
+check main -Xep:RequireExplicitNullMarking:WARN
+check test -Xep:NullAway:OFF
+"$JAVA_HOME/bin/java" -cp "$tools" de.thetaphi.forbiddenapis.cli.CliMain -d "$out/test" -c "$classpath" \
+  -b jdk-unsafe-25 -f config/lint/forbidden-in-tests.txt
