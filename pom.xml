@@ -59,6 +59,8 @@
     <palantir.version>2.103.0</palantir.version>
     <!-- -Dquick leaves out the checks of style and licence, for the loop between edit and test. -->
     <test.memory>-Xmx1g</test.memory>
+    <!-- Short tests end before the optimizing compiler pays off. -->
+    <test.jit>1</test.jit>
     <test.opens></test.opens>
     <test.groups></test.groups>
     <test.excludedGroups>long,reference</test.excludedGroups>
@@ -128,7 +130,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>${test.memory} -XX:+UseSerialGC -XX:TieredStopAtLevel=4 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.opens}</argLine>
+            <argLine>${test.memory} -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit} -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.opens}</argLine>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>

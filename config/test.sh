@@ -8,7 +8,7 @@ case "$*" in "" | --long) lint=true ;; *) lint=false ;; esac
 
 excluded=long,reference
 case "${1:-}" in
-  --long) shift; excluded=reference; set -- -Pecosystem "$@" ;;
+  --long) shift; excluded=reference; set -- -Pecosystem -Dtest.jit=4 "$@" ;;
   --reference)
     reference=${2:-}
     [[ $reference = /* ]] || reference=$OLDPWD/$reference
@@ -18,7 +18,7 @@ case "${1:-}" in
     fi
     shift 2
     excluded=none
-    set -- -Dtest.groups=reference -Dostraka.reference="$reference" "$@" ;;
+    set -- -Dtest.groups=reference -Dtest.jit=4 -Dostraka.reference="$reference" "$@" ;;
 esac
 
 started=$(date +%s)
@@ -49,7 +49,7 @@ rm -f acceptance/target-npm.log
 
 log=$(mktemp)
 times=$(mktemp)
-"$mvn" -B -ntp verify -Dtest.excludedGroups="$excluded" "$@" 2>&1 | tee "$log"
+MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m ${MAVEN_OPTS:-}" "$mvn" -B -ntp verify -Dtest.excludedGroups="$excluded" "$@" 2>&1 | tee "$log"
 status=${PIPESTATUS[0]}
 if [ "$status" = 0 ] && [ "$lint" = true ]; then bash config/lint/check.sh || status=1; fi
 

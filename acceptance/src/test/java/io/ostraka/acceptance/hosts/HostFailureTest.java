@@ -48,6 +48,7 @@ class HostFailureTest {
     Path folder;
 
     @Test
+    @Tag("long")
     void everythingIsThereOnceWhileHostsFailAndChunksMove() {
         run(90);
     }

@@ -39,6 +39,7 @@ class FailoverTest {
     Path folder;
 
     @Test
+    @Tag("long")
     void nothingAcknowledgedIsLostInAMinuteOfFaults() {
         directly(60);
     }

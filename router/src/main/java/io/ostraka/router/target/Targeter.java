@@ -40,7 +40,8 @@ public final class Targeter {
     private static final Intervals COLLATABLE =
             Intervals.of(Interval.upTo(new BsonString(""), new BsonBinary(new byte[0])));
 
-    private static final String NOT_SIMPLE = "the collation is not simple, and chunks are divided by the simple one";
+    private static final String NOT_SIMPLE =
+            "the query has a non-simple collation, but chunk ranges use the simple collation";
 
     /** Each unrestricted field with explicit bounds doubles the number of key ranges. */
     private static final int MAX_EXPLICIT_FIELDS = 4;
@@ -144,7 +145,7 @@ public final class Targeter {
                         .isAll();
         if (ranged) {
             return "'" + first + "' is hashed in shard key " + key
-                    + ": only equality and $in on it name shards, ranges do not";
+                    + ": only equality and $in can target shards; range conditions cannot";
         }
         return "the filter has no condition on '" + first + "', the first field of shard key " + key
                 + "; add an equality, $in or range on it";
