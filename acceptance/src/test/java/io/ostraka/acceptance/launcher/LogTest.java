@@ -101,11 +101,11 @@ class LogTest {
             // What is told from now on is in the new file, and each line is in one file only.
             assertThat(client.getDatabase("admin").runCommand(Document.parse("{setParameter: 1, logLevel: 1}")))
                     .isNotNull();
-            await(() -> lines(log).anyMatch(line -> line.contains("parameter logLevel")), "the new file");
+            await(() -> lines(log).anyMatch(line -> line.contains("Parameter logLevel")), "the new file");
             long told = 0;
             for (Path each : files()) {
                 told += lines(each)
-                        .filter(line -> line.contains("parameter logLevel"))
+                        .filter(line -> line.contains("Parameter logLevel"))
                         .count();
             }
             assertThat(told).isOne();

@@ -87,7 +87,7 @@ public final class OptionTable {
         String best = null;
         int least = Math.max(2, name.length() / 3);
         for (String known : keys ? byKey.keySet() : byFlag.keySet()) {
-            int distance = distance(name, known);
+            int distance = distance(name.toLowerCase(Locale.ROOT), known.toLowerCase(Locale.ROOT));
             if (distance < least || distance == least && best == null) {
                 least = distance;
                 best = known;

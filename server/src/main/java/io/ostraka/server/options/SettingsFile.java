@@ -63,7 +63,8 @@ final class SettingsFile {
             }
             boolean utf16 = bytes.length > 1 && (bytes[0] == (byte) 0xFF || bytes[0] == (byte) 0xFE);
             String text = new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-            return text.startsWith("\uFEFF") ? text.substring(1) : text;
+            // Text copied from a web page often has non-breaking spaces.
+            return (text.startsWith("\uFEFF") ? text.substring(1) : text).replace('\u00A0', ' ');
         } catch (IOException e) {
             throw new OptionError("The settings file " + file + " cannot be read: "
                     + (Files.exists(file) ? e.getMessage() : "no such file") + ".");

@@ -39,6 +39,7 @@ class SettingsFileTest {
                 "net: {bindIpAll: False}",
                 "net:\n  bindIpAll: no",
                 "ipv6=false",
+                "net:\u00A0{bindIpAll: off}",
                 "auth=0",
                 "security:",
                 "security: {authorization: Disabled}"
