@@ -4,7 +4,7 @@ import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.node.write.OplogTrim;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.RouterProcess;
-import io.ostraka.sharding.config.Balancer;
+import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import java.io.IOException;

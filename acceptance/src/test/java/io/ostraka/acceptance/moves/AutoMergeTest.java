@@ -9,7 +9,7 @@ import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ClusterByHand;
-import io.ostraka.sharding.config.Balancer;
+import io.ostraka.sharding.config.balancer.Balancer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

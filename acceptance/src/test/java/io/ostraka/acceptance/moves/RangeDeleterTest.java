@@ -16,7 +16,7 @@ import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.OplogTrim;
 import io.ostraka.server.process.MemberProcess;
-import io.ostraka.sharding.config.Balancer;
+import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.sharding.loop.ClientLoad;
 import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.RangeDeleter;

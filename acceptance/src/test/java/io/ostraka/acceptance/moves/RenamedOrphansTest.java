@@ -8,7 +8,7 @@ import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.ClusterByHand;
 import io.ostraka.server.process.MemberProcess;
-import io.ostraka.sharding.config.Balancer;
+import io.ostraka.sharding.config.balancer.Balancer;
 import java.nio.file.Path;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;

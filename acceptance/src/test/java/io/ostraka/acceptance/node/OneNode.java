@@ -7,7 +7,7 @@ import io.ostraka.node.member.Member;
 import io.ostraka.node.write.OplogTrim;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.StartParameters;
-import io.ostraka.sharding.config.Balancer;
+import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import java.nio.file.Path;

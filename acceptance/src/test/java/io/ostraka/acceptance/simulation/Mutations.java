@@ -9,6 +9,8 @@ import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.StoredRows;
+import io.ostraka.sharding.state.MigrationDonorState;
+import io.ostraka.sharding.state.MigrationRecipientState;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
 import java.util.HashMap;
@@ -52,7 +54,7 @@ final class Mutations {
         }
         for (Member shard : shards) {
             for (BsonDocument row : rows(shard, MoveRows.RECEIPTS)) {
-                if (MoveRows.state(row).equals("PULLING")) {
+                if (MigrationRecipientState.of(row) == MigrationRecipientState.PULLING) {
                     change(shard, row);
                 }
             }
@@ -82,7 +84,7 @@ final class Mutations {
             clock.pause(LOOKS_NANOS);
             for (Member shard : closed ? List.<Member>of() : shards) {
                 for (BsonDocument row : rows(shard, MoveRows.DONATIONS)) {
-                    boolean late = MoveRows.state(row).equals("COMMITTING")
+                    boolean late = MigrationDonorState.of(row) == MigrationDonorState.COMMITTING
                             && clock.nanos() - committing.computeIfAbsent(row.get("_id"), _ -> clock.nanos())
                                     > UNBLOCKS_NANOS;
                     if (late) {

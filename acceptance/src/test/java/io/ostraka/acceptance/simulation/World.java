@@ -7,7 +7,7 @@ import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.RouterProcess;
 import io.ostraka.server.process.StartParameters;
-import io.ostraka.sharding.config.Balancer;
+import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageResources;
 import io.ostraka.wire.client.ClientLimits;
 import io.ostraka.wire.client.ClusterClient;

@@ -13,9 +13,9 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Rules about classes; Maven holds the arrows between modules. */
 class StructureTest {
-    /** Modules of several packages. */
+    /** Packages whose subpackages must be free of cycles. */
     private static final String[] MODULES = {
-        "core", "query", "wire", "replication", "node", "sharding", "router", "server"
+        "core", "query", "wire", "replication", "node", "sharding", "sharding.config", "router", "server"
     };
 
     @TestFactory

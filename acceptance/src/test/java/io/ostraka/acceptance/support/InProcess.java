@@ -6,7 +6,7 @@ import io.ostraka.node.write.OplogTrim;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.StartParameters;
-import io.ostraka.sharding.config.Balancer;
+import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageResources;
 import io.ostraka.wire.command.SlowSettings;
 import io.ostraka.wire.common.ProcessHooks;

@@ -11,7 +11,7 @@ import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.RouterProcess;
 import io.ostraka.server.process.StartParameters;
 import io.ostraka.server.process.StartRefused;
-import io.ostraka.sharding.config.Balancer;
+import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import io.ostraka.wire.auth.ClusterKey;

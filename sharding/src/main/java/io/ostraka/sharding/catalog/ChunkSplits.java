@@ -40,7 +40,7 @@ public final class ChunkSplits {
             throw BAD_VALUE.because("A split takes 1 to %d points, not %d", MAX_POINTS, points.size());
         }
         return catalog.locked(namespace, () -> {
-            Placement placement = catalog.require(namespace);
+            CollectionPlacement placement = catalog.require(namespace);
             if (generation.isPresent() && !generation.get().equals(placement.generation())) {
                 throw STALE_EPOCH.because(
                         "Collection '%s' was recreated during the operation. Retry the operation.", namespace);
@@ -70,7 +70,7 @@ public final class ChunkSplits {
         });
     }
 
-    private List<ChunkRow> commit(Placement placement, ChunkRow old, List<BsonDocument> points) {
+    private List<ChunkRow> commit(CollectionPlacement placement, ChunkRow old, List<BsonDocument> points) {
         ShardKey key = placement.row().key();
         List<ChunkRow> parts = new ArrayList<>();
         BsonDocument from = old.min();
@@ -119,7 +119,7 @@ public final class ChunkSplits {
      */
     public ChunkRow merge(Namespace namespace, BsonDocument min, BsonDocument max) {
         return catalog.locked(namespace, () -> {
-            Placement placement = catalog.require(namespace);
+            CollectionPlacement placement = catalog.require(namespace);
             ShardKey key = placement.row().key();
             byte[] from = key.encodeBound(min);
             byte[] to = key.encodeBound(max);
@@ -166,7 +166,7 @@ public final class ChunkSplits {
     /** Marks a chunk as jumbo, or not; the version stays, for no document is anywhere else. */
     public void markJumbo(Namespace namespace, BsonDocument min, boolean jumbo) {
         catalog.locked(namespace, () -> {
-            Placement placement = catalog.require(namespace);
+            CollectionPlacement placement = catalog.require(namespace);
             ChunkRow old = placement.at(placement.row().key().encodeBound(min));
             if (old.jumbo() != jumbo) {
                 CatalogStore.Change noted = catalog.changelog()

@@ -44,7 +44,7 @@ public final class ClusterCatalog {
     private final Ids ids;
     private final PlacementHistory history;
     private final NamespaceLocks locks = new NamespaceLocks();
-    private final Map<Namespace, Placement> placements = new ConcurrentHashMap<>();
+    private final Map<Namespace, CollectionPlacement> placements = new ConcurrentHashMap<>();
 
     public ClusterCatalog(CatalogStore store, Changelog changelog, Clock clock, Ids ids) {
         this.store = store;
@@ -184,12 +184,12 @@ public final class ClusterCatalog {
 
     /** The placement of a tracked collection. */
     public Optional<RoutingTable> table(Namespace namespace) {
-        return placement(namespace).map(Placement::table);
+        return placement(namespace).map(CollectionPlacement::table);
     }
 
     /** The rows of a collection's chunks in order of keys; none if it is not tracked. */
     public List<ChunkRow> chunks(Namespace namespace) {
-        return placement(namespace).map(Placement::rows).orElse(List.of());
+        return placement(namespace).map(CollectionPlacement::rows).orElse(List.of());
     }
 
     /** The row of the chunk that holds a key; empty if the collection is not tracked. */
@@ -197,14 +197,14 @@ public final class ClusterCatalog {
         return placement(namespace).map(placement -> placement.at(key));
     }
 
-    Optional<Placement> placement(Namespace namespace) {
-        Placement known = placements.get(namespace);
+    Optional<CollectionPlacement> placement(Namespace namespace) {
+        CollectionPlacement known = placements.get(namespace);
         return known != null ? Optional.of(known) : locked(namespace, () -> load(namespace));
     }
 
     /** The same under the collection's lock. */
-    Optional<Placement> load(Namespace namespace) {
-        Placement known = placements.get(namespace);
+    Optional<CollectionPlacement> load(Namespace namespace) {
+        CollectionPlacement known = placements.get(namespace);
         if (known != null) {
             return Optional.of(known);
         }
@@ -212,14 +212,14 @@ public final class ClusterCatalog {
             List<ChunkRow> chunks = store.raw(CHUNKS, new BsonDocument("uuid", new BsonBinary(row.uuid()))).stream()
                     .map(chunk -> ChunkRow.of(chunk, row.key()))
                     .toList();
-            Placement placement = Placement.of(row, chunks);
+            CollectionPlacement placement = CollectionPlacement.of(row, chunks);
             placements.put(namespace, placement);
             return placement;
         });
     }
 
     /** @throws io.ostraka.core.error.CommandException 118 NamespaceNotSharded */
-    Placement require(Namespace namespace) {
+    CollectionPlacement require(Namespace namespace) {
         return placement(namespace)
                 .orElseThrow(() -> NAMESPACE_NOT_SHARDED.because(
                         "Collection '%s' is not sharded; shard it with sh.shardCollection(\"%s\", key)",
@@ -227,7 +227,8 @@ public final class ClusterCatalog {
     }
 
     /** Stores rows that replace others, and what belongs to the same change. Only under the collection's lock. */
-    Placement replace(Placement old, List<ChunkRow> gone, List<ChunkRow> come, List<CatalogStore.Change> also) {
+    CollectionPlacement replace(
+            CollectionPlacement old, List<ChunkRow> gone, List<ChunkRow> come, List<CatalogStore.Change> also) {
         List<CatalogStore.Change> changes = new ArrayList<>();
         for (ChunkRow chunk : gone) {
             if (come.stream().noneMatch(other -> other.id().equals(chunk.id()))) {
@@ -238,7 +239,7 @@ public final class ClusterCatalog {
             changes.add(new CatalogStore.Change.Put(CHUNKS, chunk.toBson()));
         }
         changes.addAll(also);
-        Placement now = old.with(gone, come);
+        CollectionPlacement now = old.with(gone, come);
         if (!now.table().shards().equals(old.table().shards())) {
             changes.add(history.of(
                     old.row().namespace(), old.row().uuid(), now.table().shards()));
@@ -272,7 +273,7 @@ public final class ClusterCatalog {
     }
 
     /** Keeps what was stored for a collection. Only under its lock. */
-    void remember(Placement placement) {
+    void remember(CollectionPlacement placement) {
         placements.put(placement.row().namespace(), placement);
     }
 

@@ -41,7 +41,7 @@ public final class CollectionChanges {
     public void track(CollectionRow row, List<ChunkRow> chunks, BsonDocument details) {
         Namespace namespace = row.namespace();
         catalog.locked(namespace, () -> {
-            Optional<Placement> existing = catalog.load(namespace);
+            Optional<CollectionPlacement> existing = catalog.load(namespace);
             if (existing.isPresent()) {
                 if (existing.get().row().uuid().equals(row.uuid())
                         && existing.get().row().key().equals(row.key())) {
@@ -51,7 +51,7 @@ public final class CollectionChanges {
                         "Collection '%s' is sharded with key %s",
                         namespace, existing.get().row().key());
             }
-            Placement placement = Placement.of(row, chunks);
+            CollectionPlacement placement = CollectionPlacement.of(row, chunks);
             List<CatalogStore.Change> changes = new ArrayList<>();
             changes.add(new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, row.document()));
             for (ChunkRow chunk : chunks) {
@@ -73,7 +73,7 @@ public final class CollectionChanges {
      */
     public void drop(Namespace namespace, UUID uuid) {
         catalog.locked(namespace, () -> {
-            Optional<Placement> existing = catalog.load(namespace);
+            Optional<CollectionPlacement> existing = catalog.load(namespace);
             if (existing.isEmpty() || !existing.get().row().uuid().equals(uuid)) {
                 return null;
             }
@@ -157,7 +157,7 @@ public final class CollectionChanges {
      */
     public List<ShardId> owners(Namespace namespace, Generation generation) {
         return catalog.locked(namespace, () -> {
-            Placement placement = catalog.load(namespace)
+            CollectionPlacement placement = catalog.load(namespace)
                     .filter(found -> found.generation().equals(generation))
                     .orElseThrow(() ->
                             STALE_CONFIG.because("'%s' was resharded or dropped during the operation", namespace));
@@ -194,7 +194,7 @@ public final class CollectionChanges {
                 throw NAMESPACE_EXISTS.because("target namespace exists: %s", to);
             }
         }
-        Optional<Placement> existing = catalog.load(from);
+        Optional<CollectionPlacement> existing = catalog.load(from);
         if (existing.isEmpty() || !existing.get().row().uuid().equals(uuid)) {
             throw NAMESPACE_NOT_FOUND.because("Source collection %s does not exist", from);
         }
@@ -288,7 +288,7 @@ public final class CollectionChanges {
      */
     public void untrack(Namespace namespace, UUID uuid, ShardId primary) {
         catalog.locked(namespace, () -> {
-            Optional<Placement> existing = catalog.load(namespace)
+            Optional<CollectionPlacement> existing = catalog.load(namespace)
                     .filter(found ->
                             found.row().uuid().equals(uuid) && found.row().isUnsplittable() && isOn(found, primary));
             if (existing.isEmpty()) {
@@ -311,7 +311,7 @@ public final class CollectionChanges {
     }
 
     /** The rows of a collection go, and its history says so. */
-    private List<CatalogStore.Change> forgotten(Placement placement) {
+    private List<CatalogStore.Change> forgotten(CollectionPlacement placement) {
         Namespace namespace = placement.row().namespace();
         List<CatalogStore.Change> changes = new ArrayList<>();
         changes.add(new CatalogStore.Change.Delete(ClusterCatalog.COLLECTIONS, new BsonString(namespace.toString())));
@@ -323,7 +323,7 @@ public final class CollectionChanges {
         return changes;
     }
 
-    private static boolean isOn(Placement placement, ShardId shard) {
+    private static boolean isOn(CollectionPlacement placement, ShardId shard) {
         return placement.rows().stream().allMatch(chunk -> chunk.shard().equals(shard));
     }
 
@@ -336,7 +336,7 @@ public final class CollectionChanges {
      */
     public void refine(Namespace namespace, UUID uuid, ShardKey key, Generation generation) {
         catalog.locked(namespace, () -> {
-            Placement old = catalog.require(namespace);
+            CollectionPlacement old = catalog.require(namespace);
             if (!old.row().uuid().equals(uuid)) {
                 throw CONFLICTING_OPERATION_IN_PROGRESS.because(
                         "Collection '%s' was recreated during the operation", namespace);
@@ -383,7 +383,7 @@ public final class CollectionChanges {
     public boolean makeWhole(
             Namespace namespace, UUID uuid, CollectionRow.Form form, Generation generation, ShardId shard) {
         return catalog.locked(namespace, () -> {
-            Placement old = catalog.require(namespace);
+            CollectionPlacement old = catalog.require(namespace);
             if (!old.row().uuid().equals(uuid)) {
                 throw CONFLICTING_OPERATION_IN_PROGRESS.because(
                         "Collection '%s' was recreated during the operation", namespace);

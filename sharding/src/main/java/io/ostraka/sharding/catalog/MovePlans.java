@@ -76,7 +76,7 @@ public final class MovePlans {
         return catalog.locked(
                 namespace,
                 () -> catalog.locked(new Namespace("config", PLANS), () -> {
-                    Placement placement = catalog.require(namespace);
+                    CollectionPlacement placement = catalog.require(namespace);
                     ShardKey key = placement.row().key();
                     List<ChunkRow> rows = placement.in(range(key, min, max));
                     ShardId from = rows.getFirst().shard();
@@ -152,7 +152,7 @@ public final class MovePlans {
             if (plan.decision() != Decision.OPEN) {
                 return plan.decision();
             }
-            Optional<Placement> placement = catalog.placement(plan.namespace());
+            Optional<CollectionPlacement> placement = catalog.placement(plan.namespace());
             if (placement.isEmpty() || !placement.get().generation().equals(plan.generation())) {
                 return abort(plan, "the collection was recreated or dropped");
             }
@@ -165,7 +165,7 @@ public final class MovePlans {
         });
     }
 
-    private void commit(MovePlan plan, Placement placement, List<ChunkRow> old, BsonDocument details) {
+    private void commit(MovePlan plan, CollectionPlacement placement, List<ChunkRow> old, BsonDocument details) {
         ShardKey key = placement.row().key();
         KeyRange range = range(key, plan.min(), plan.max());
         BsonTimestamp now = catalog.store().tick();

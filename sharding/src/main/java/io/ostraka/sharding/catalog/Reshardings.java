@@ -185,7 +185,7 @@ public final class Reshardings {
                 throw CONFLICTING_OPERATION_IN_PROGRESS.because(
                         "Collection '%s' was dropped or recreated while it was resharded", plan.namespace());
             }
-            Placement old = catalog.require(plan.namespace());
+            CollectionPlacement old = catalog.require(plan.namespace());
             old.rows().stream()
                     .map(ChunkRow::shard)
                     .filter(shard -> !donors.contains(shard))

@@ -17,6 +17,34 @@ import io.ostraka.sharding.catalog.CollectionChanges;
 import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.config.balancer.AutoMerger;
+import io.ostraka.sharding.config.balancer.Balancer;
+import io.ostraka.sharding.config.balancer.BalancerCommands;
+import io.ostraka.sharding.config.balancer.CollectionBalancingCommands;
+import io.ostraka.sharding.config.balancer.Defragmenter;
+import io.ostraka.sharding.config.chunks.ChunkCommands;
+import io.ostraka.sharding.config.chunks.ChunkCommitCommands;
+import io.ostraka.sharding.config.chunks.ChunkMigrations;
+import io.ostraka.sharding.config.collections.ChangeCollectionCommand;
+import io.ostraka.sharding.config.collections.CollectionCommands;
+import io.ostraka.sharding.config.collections.RefineCommand;
+import io.ostraka.sharding.config.collections.SetShardKeyCommand;
+import io.ostraka.sharding.config.collections.ShardCollectionCommand;
+import io.ostraka.sharding.config.consistency.CheckMetadataCommand;
+import io.ostraka.sharding.config.consistency.IndexConsistencyChecker;
+import io.ostraka.sharding.config.databases.MovePrimaryCommand;
+import io.ostraka.sharding.config.databases.PrimaryMoves;
+import io.ostraka.sharding.config.resharding.MoveCollectionCommands;
+import io.ostraka.sharding.config.resharding.ReshardCommands;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.config.services.MigrationRunner;
+import io.ostraka.sharding.config.services.ShardingSettings;
+import io.ostraka.sharding.config.shards.AddShardCommand;
+import io.ostraka.sharding.config.shards.DrainCommands;
+import io.ostraka.sharding.config.shards.ShardCommands;
+import io.ostraka.sharding.config.shards.ShardDrainer;
+import io.ostraka.sharding.config.zones.ZoneCommands;
+import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.sharding.stats.TransitionCounters;
@@ -71,11 +99,11 @@ public final class ConfigServer implements AutoCloseable {
     private final Parts parts;
     private final ConfigServices services;
     private final Zones zones;
-    private final ChunkMoves moves;
+    private final ChunkMigrations moves;
     private final Balancer balancer;
-    private final Merger merger;
+    private final AutoMerger merger;
     private final TransitionCounters transitions = new TransitionCounters();
-    private final IndexLooks indexLooks;
+    private final IndexConsistencyChecker indexLooks;
     private volatile ObjectId clusterId;
 
     private ConfigServer(Parts parts) {
@@ -97,8 +125,8 @@ public final class ConfigServer implements AutoCloseable {
                 parts.clock(),
                 CoordinatorDriver.Limits.DEFAULT,
                 this::execute);
-        MoveRunner runner =
-                new MoveRunner(catalog, plans, shards, parts.clock(), MoveRunner.Limits.DEFAULT, this::execute);
+        MigrationRunner runner = new MigrationRunner(
+                catalog, plans, shards, parts.clock(), MigrationRunner.Limits.DEFAULT, this::execute);
         services = new ConfigServices(
                 parts.store(),
                 catalog,
@@ -107,7 +135,7 @@ public final class ConfigServer implements AutoCloseable {
                 new ChunkSplits(catalog),
                 plans,
                 changelog,
-                new ClusterSettings(parts.store()),
+                new ShardingSettings(parts.store()),
                 driver,
                 runner,
                 shards,
@@ -121,9 +149,9 @@ public final class ConfigServer implements AutoCloseable {
                 parts.clock(),
                 parts.ids());
         zones = new Zones(parts.store(), services.splits());
-        moves = new ChunkMoves(services, zones);
-        merger = new Merger(services, zones, parts.balancer());
-        indexLooks = new IndexLooks(services, parts.balancer().indexLooks(), untilClosed);
+        moves = new ChunkMigrations(services, zones);
+        merger = new AutoMerger(services, zones, parts.balancer());
+        indexLooks = new IndexConsistencyChecker(services, parts.balancer().indexLooks(), untilClosed);
         Defragmenter defragmenter = new Defragmenter(
                 services, zones, merger, () -> untilClosed.task("defragmentation", Deadline.never(parts.clock())));
         balancer = new Balancer(services, moves, defragmenter, parts.balancer());
@@ -244,11 +272,11 @@ public final class ConfigServer implements AutoCloseable {
     public List<Command<?>> commands() {
         List<Command<?>> all = new ArrayList<>();
         all.addAll(new RoutingCommands(services).all());
-        all.addAll(new MoveCommands(services, moves).all());
+        all.addAll(new ChunkCommitCommands(services, moves).all());
         all.addAll(new ChunkCommands(services, moves).all());
         all.addAll(new CollectionCommands(services).all());
         all.addAll(new BalancerCommands(services, balancer, moves).all());
-        ZoneCommands ranges = new ZoneCommands(services, zones, balancer);
+        ZoneCommands ranges = new ZoneCommands(services, zones, balancer::wake);
         all.addAll(ranges.all());
         all.addAll(new HandWrittenRows(services, ranges).all());
         all.addAll(new ShardCommands(services, parts.connectionString()).all());
@@ -256,7 +284,7 @@ public final class ConfigServer implements AutoCloseable {
         all.add(sharding);
         ReshardCommands resharding = new ReshardCommands(services);
         all.add(new SetShardKeyCommand(services, sharding, resharding));
-        all.addAll(new TuningCommands(services, zones).all());
+        all.addAll(new CollectionBalancingCommands(services, zones).all());
         all.add(new RefineCommand(services));
         all.add(new MovePrimaryCommand(services));
         all.addAll(new MoveCollectionCommands(services, moves).all());
@@ -265,7 +293,7 @@ public final class ConfigServer implements AutoCloseable {
         all.add(CheckMetadataCommand.of(services));
         AddShardCommand adding = new AddShardCommand(services, this::identity);
         all.add(adding);
-        all.addAll(new DrainCommands(services, new Draining(services, moves, balancer), adding, transitions).all());
+        all.addAll(new DrainCommands(services, new ShardDrainer(services, moves, balancer), adding, transitions).all());
         return all;
     }
 

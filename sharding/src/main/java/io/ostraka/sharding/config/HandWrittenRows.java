@@ -5,6 +5,10 @@ import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.command.InternalCommand;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.config.services.SettingsValidator;
+import io.ostraka.sharding.config.zones.ZoneCommands;
+import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
@@ -62,7 +66,7 @@ final class HandWrittenRows {
 
     private BsonDocument check(Rows request, Operation operation) {
         if (request.collection.equals(ClusterCatalog.SETTINGS)) {
-            request.rows.forEach(SettingsCheck::check);
+            request.rows.forEach(SettingsValidator::check);
         } else {
             checkTags(request);
         }

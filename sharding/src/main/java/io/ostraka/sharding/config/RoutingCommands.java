@@ -10,6 +10,7 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.command.InternalCommand;
+import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.ddl.MovePrimary;

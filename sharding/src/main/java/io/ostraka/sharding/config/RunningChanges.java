@@ -3,6 +3,7 @@ package io.ostraka.sharding.config;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.ReshardPlan;
+import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.ddl.ReshardCollection;
 import io.ostraka.wire.command.Deadline;

@@ -1,10 +1,7 @@
 /**
- * What makes a member a config server: commands over the cluster catalog, the loop that runs moves, the balancer.
+ * The config server role. {@link io.ostraka.sharding.config.ConfigServer} assembles the features, one per subpackage.
  *
- * <p><b>Way through.</b> Routers forward the commands of users ({@code shardCollection}, {@code split}, {@code
- * moveChunk} ...) under their own names; shards send {@code _configsvr...} commands. Each is a class here, over
- * {@link io.ostraka.sharding.config.ConfigServices}.
- *
- * <p><b>Always.</b> Only processes of the cluster may send them.
+ * <p>Routers forward user commands such as {@code shardCollection} under their own names. Internal commands start with
+ * {@code _configsvr}. Only processes of the cluster may send either kind.
  */
 package io.ostraka.sharding.config;

@@ -16,7 +16,7 @@ import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.catalog.ShapeChanges;
-import io.ostraka.sharding.remote.Shards;
+import io.ostraka.sharding.remote.ShardCaller;
 import io.ostraka.sharding.stats.CopyCounters;
 import io.ostraka.wire.command.Deadline;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ public final class CoordinatorDriver implements AutoCloseable {
     private final CollectionChanges changes;
     private final Reshardings reshardings;
     private final MovePlans plans;
-    private final Shards shards;
+    private final ShardCaller shards;
     private final Clock clock;
     private final Limits limits;
     private final Executor threads;
@@ -96,7 +96,7 @@ public final class CoordinatorDriver implements AutoCloseable {
             CollectionChanges changes,
             Reshardings reshardings,
             MovePlans plans,
-            Shards shards,
+            ShardCaller shards,
             Clock clock,
             Limits limits,
             Executor threads) {

@@ -12,7 +12,10 @@ import org.bson.BsonInt64;
 import org.bson.types.ObjectId;
 
 /** The bounds that a new sharded collection begins with. */
-final class InitialChunks {
+public final class InitialChunks {
+    /** The maximum number of initial chunks per shard, as in MongoDB. */
+    public static final int MAX_PER_SHARD = 8_192;
+
     private InitialChunks() {}
 
     /**

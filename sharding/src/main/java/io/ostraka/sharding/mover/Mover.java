@@ -56,9 +56,9 @@ public final class Mover implements AutoCloseable {
     public static final int STREAMS = 1;
 
     private final MoverParts parts;
-    private final Map<UUID, Donation> donations = new ConcurrentHashMap<>();
-    private final Map<UUID, CompletableFuture<Donation.Outcome>> running = new ConcurrentHashMap<>();
-    private final Map<UUID, Receipt> receipts = new ConcurrentHashMap<>();
+    private final Map<UUID, MigrationDonor> donations = new ConcurrentHashMap<>();
+    private final Map<UUID, CompletableFuture<MigrationDonor.Outcome>> running = new ConcurrentHashMap<>();
+    private final Map<UUID, MigrationRecipient> receipts = new ConcurrentHashMap<>();
     /** Held while a receipt begins. */
     private final ReentrantLock receiving = new ReentrantLock();
 
@@ -78,7 +78,7 @@ public final class Mover implements AutoCloseable {
 
     private record PageRequest(UUID plan, Optional<byte[]> after) {}
 
-    private record RowsRequest(UUID plan, DonationFeed.RowsRequest rows) {}
+    private record RowsRequest(UUID plan, MigrationFeed.RowsRequest rows) {}
 
     private record FailedRequest(UUID plan, BsonDocument error) {}
 
@@ -104,7 +104,7 @@ public final class Mover implements AutoCloseable {
                         "_shardsvrMoveRows",
                         fields -> new RowsRequest(
                                 fields.own().asBinary().asUuid(),
-                                new DonationFeed.RowsRequest(
+                                new MigrationFeed.RowsRequest(
                                         fields.wholeNumber("after", 0),
                                         fields.bool("drained", false),
                                         new DocumentSum(
@@ -168,15 +168,16 @@ public final class Mover implements AutoCloseable {
     }
 
     private BsonDocument move(MoveRequest request, Operation operation) {
-        CompletableFuture<Donation.Outcome> outcome = running.computeIfAbsent(request.plan.id(), _ -> start(request));
-        Donation.Outcome ended = operation.await(outcome);
+        CompletableFuture<MigrationDonor.Outcome> outcome =
+                running.computeIfAbsent(request.plan.id(), _ -> start(request));
+        MigrationDonor.Outcome ended = operation.await(outcome);
         return new BsonDocument("decision", new BsonString(ended.decision().name()))
                 .append("reason", new BsonString(ended.reason()))
                 .append("steps", ended.steps());
     }
 
-    private CompletableFuture<Donation.Outcome> start(MoveRequest request) {
-        CompletableFuture<Donation.Outcome> outcome = new CompletableFuture<>();
+    private CompletableFuture<MigrationDonor.Outcome> start(MoveRequest request) {
+        CompletableFuture<MigrationDonor.Outcome> outcome = new CompletableFuture<>();
         Thread ignored = Thread.ofVirtual().name("move " + request.plan.id()).start(() -> {
             try {
                 outcome.complete(run(donation(request)));
@@ -191,13 +192,13 @@ public final class Mover implements AutoCloseable {
         return outcome;
     }
 
-    private Donation.Outcome run(Donation donation) {
+    private MigrationDonor.Outcome run(MigrationDonor donation) {
         MoveSteps steps = donation.steps();
         ShardCounters counters = parts.counters();
         counters.increment(ShardCount.DONATIONS_STARTED);
         boolean committed = false;
         try {
-            Donation.Outcome outcome = donation.run();
+            MigrationDonor.Outcome outcome = donation.run();
             committed = outcome.decision() == MovePlan.Decision.COMMITTED;
             return outcome;
         } finally {
@@ -215,12 +216,12 @@ public final class Mover implements AutoCloseable {
     }
 
     /** A job that was begun goes on whatever has become of the collection: what it has stored here must be taken back. */
-    private Donation donation(MoveRequest request) {
+    private MigrationDonor donation(MoveRequest request) {
         MovePlan plan = request.plan;
         KeyRange range =
                 stored(MoveRows.DONATIONS, plan.id()).map(MoveRows::range).orElseGet(() -> planned(plan));
         String self = parts.member().settings().address().get();
-        Donation donation = new Donation(parts, plan, range, request.hosts, self);
+        MigrationDonor donation = new MigrationDonor(parts, plan, range, request.hosts, self);
         donations.put(plan.id(), donation);
         return donation;
     }
@@ -236,12 +237,12 @@ public final class Mover implements AutoCloseable {
         return range(key, plan);
     }
 
-    private DonationFeed feed(UUID plan) {
-        return new DonationFeed(parts, donation(plan));
+    private MigrationFeed feed(UUID plan) {
+        return new MigrationFeed(parts, donation(plan));
     }
 
-    private Donation donation(UUID plan) {
-        Donation donation = donations.get(plan);
+    private MigrationDonor donation(UUID plan) {
+        MigrationDonor donation = donations.get(plan);
         if (donation == null) {
             // Not an error of the user's kind: the job may be about to start again.
             throw HOST_UNREACHABLE.because("Migration %s is not running on this shard", plan);
@@ -258,7 +259,7 @@ public final class Mover implements AutoCloseable {
     private BsonDocument receive(ReceiveRequest request, Operation operation) {
         operation.awaitLock(receiving, parts.limits().callMillis() * 1_000_000);
         try {
-            Receipt running = receipts.get(request.plan.id());
+            MigrationRecipient running = receipts.get(request.plan.id());
             if (running == null || !running.isRunning()) {
                 stopReceiving(request.plan.id());
                 begin(request);
@@ -270,9 +271,9 @@ public final class Mover implements AutoCloseable {
     }
 
     private void begin(ReceiveRequest request) {
-        Receipt receipt = new Receipt(
+        MigrationRecipient receipt = new MigrationRecipient(
                 parts,
-                new Receipt.Request(
+                new MigrationRecipient.Request(
                         request.plan,
                         range(request.key, request.plan),
                         request.key,
@@ -287,7 +288,7 @@ public final class Mover implements AutoCloseable {
     }
 
     private boolean isReceiving(UUID plan) {
-        Receipt receipt = receipts.get(plan);
+        MigrationRecipient receipt = receipts.get(plan);
         return receipt != null && receipt.isRunning();
     }
 
@@ -305,7 +306,7 @@ public final class Mover implements AutoCloseable {
     }
 
     private void stopReceiving(UUID plan) {
-        Receipt receipt = receipts.remove(plan);
+        MigrationRecipient receipt = receipts.remove(plan);
         if (receipt != null) {
             receipt.stop();
         }
@@ -322,7 +323,7 @@ public final class Mover implements AutoCloseable {
     }
 
     private BsonDocument received(UUID plan, Operation operation) {
-        Optional.ofNullable(receipts.get(plan)).ifPresent(Receipt::received);
+        Optional.ofNullable(receipts.get(plan)).ifPresent(MigrationRecipient::received);
         stopReceiving(plan);
         Optional<BsonDocument> row = stored(plan);
         if (row.isPresent()) {
@@ -366,7 +367,7 @@ public final class Mover implements AutoCloseable {
         return donations.values().stream().map(this::shown).toList();
     }
 
-    private BsonDocument shown(Donation donation) {
+    private BsonDocument shown(MigrationDonor donation) {
         MovePlan plan = donation.plan();
         BsonDocument row = new BsonDocument("desc", new BsonString("moveChunk " + plan.id()))
                 .append("op", new BsonString("command"))
@@ -384,7 +385,7 @@ public final class Mover implements AutoCloseable {
     }
 
     /** What a chunk of this shard holds on average: counting would cost as much as copying. */
-    private long expected(Donation donation) {
+    private long expected(MigrationDonor donation) {
         int chunks = parts.refresher()
                 .known(donation.plan().namespace())
                 .flatMap(KnownPlacement::table)
@@ -401,7 +402,7 @@ public final class Mover implements AutoCloseable {
     @Override
     public void close() {
         abandoned.close();
-        donations.values().forEach(Donation::close);
-        receipts.values().forEach(Receipt::stop);
+        donations.values().forEach(MigrationDonor::close);
+        receipts.values().forEach(MigrationRecipient::stop);
     }
 }

@@ -2,7 +2,7 @@
  * Copies documents while writes go on, and then switches who owns them.
  *
  * <p><b>Way through.</b> The config servers make a plan and send {@code _shardsvrMoveRange} to the donor.
- * {@link io.ostraka.sharding.mover.Donation} takes it through its states; {@link io.ostraka.sharding.mover.Receipt} on
+ * {@link io.ostraka.sharding.mover.MigrationDonor} takes it through its states; {@link io.ostraka.sharding.mover.MigrationRecipient} on
  * the recipient pulls the records of retryable writes
  * ({@code _shardsvrMoveSessions}), pages ({@code _shardsvrMovePage}) and then rows of the oplog ({@code _shardsvrMoveRows}).
  *

@@ -17,7 +17,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
 /** Keeps one replica set client per shard, and replaces it when the catalog lists other hosts. Thread-safe. */
-public final class ShardClients implements Shards {
+public final class ShardClients implements ShardCaller {
 
     private final ClusterClient client;
     private final Function<ShardId, List<String>> hosts;

@@ -24,6 +24,7 @@ import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.ReshardRows;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.shard.SupportingIndex;
+import io.ostraka.sharding.state.ReshardDonorState;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
 import java.util.List;
@@ -49,9 +50,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ReshardDonor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReshardDonor.class);
-    private static final String FOLLOWING = "FOLLOWING";
-    private static final String BLOCKED = "BLOCKED";
-    private static final String COMMITTING = "COMMITTING";
 
     private final MoverParts parts;
     private final Map<UUID, Donated> known = new ConcurrentHashMap<>();
@@ -64,7 +62,7 @@ final class ReshardDonor implements AutoCloseable {
     /** Lets writers go that another leader has blocked: whoever asked it for that asks again. */
     void start() {
         for (BsonDocument row : rows()) {
-            if (MoveRows.state(row).equals(BLOCKED)) {
+            if (ReshardDonorState.of(row) == ReshardDonorState.BLOCKED) {
                 unblockQuietly(ReshardRows.plan(row).id(), ReshardRows.attempt(row));
             }
         }
@@ -85,7 +83,7 @@ final class ReshardDonor implements AutoCloseable {
                             .append(
                                     "donorState",
                                     new BsonString(
-                                            MoveRows.state(row).equals(FOLLOWING)
+                                            ReshardDonorState.of(row) == ReshardDonorState.FOLLOWING
                                                     ? "donating-initial-data"
                                                     : "blocking-writes"));
                     shown.putAll(parts.counters().waits(MoveRows.namespace(row)));
@@ -149,7 +147,7 @@ final class ReshardDonor implements AutoCloseable {
         BsonDocument row = new BsonDocument("_id", new BsonBinary(plan.id()))
                 .append("ns", new BsonString(plan.namespace().toString()))
                 .append("plan", plan.toBson())
-                .append("state", new BsonString(FOLLOWING))
+                .append("state", ReshardDonorState.FOLLOWING.toBson())
                 .append("attempt", new BsonInt32(0))
                 .append("t0", new BsonInt64(evaluation.view().time()));
         evaluation.put(ReshardRows.DONORS, row);
@@ -196,10 +194,10 @@ final class ReshardDonor implements AutoCloseable {
                 row -> {
                     if (ReshardRows.attempt(row) > attempt
                             || ReshardRows.attempt(row) == attempt
-                                    && !MoveRows.state(row).equals(BLOCKED)) {
+                                    && ReshardDonorState.of(row) != ReshardDonorState.BLOCKED) {
                         throw late();
                     }
-                    return next(row, BLOCKED, attempt);
+                    return next(row, ReshardDonorState.BLOCKED, attempt);
                 },
                 owned -> owned.block(all(owned.key())));
         if (isNew) {
@@ -230,8 +228,8 @@ final class ReshardDonor implements AutoCloseable {
                 "The resharding critical section timed out before the commit");
     }
 
-    private static BsonDocument next(BsonDocument row, String state, int attempt) {
-        BsonDocument next = MoveRows.in(row, state);
+    private static BsonDocument next(BsonDocument row, ReshardDonorState state, int attempt) {
+        BsonDocument next = state.applyTo(row);
         next.put("attempt", new BsonInt32(attempt));
         return next;
     }
@@ -267,11 +265,11 @@ final class ReshardDonor implements AutoCloseable {
                 operation,
                 row -> {
                     boolean isBlocked = ReshardRows.attempt(row) == attempt
-                            && !MoveRows.state(row).equals(FOLLOWING);
+                            && ReshardDonorState.of(row) != ReshardDonorState.FOLLOWING;
                     if (!isBlocked) {
                         throw late();
                     }
-                    return next(row, COMMITTING, attempt);
+                    return next(row, ReshardDonorState.COMMITTING, attempt);
                 },
                 owned -> owned.commit(all(owned.key())));
     }
@@ -285,7 +283,7 @@ final class ReshardDonor implements AutoCloseable {
     }
 
     private static BsonDocument unblocked(BsonDocument row, int attempt) {
-        return ReshardRows.attempt(row) > attempt ? row : next(row, FOLLOWING, attempt);
+        return ReshardRows.attempt(row) > attempt ? row : next(row, ReshardDonorState.FOLLOWING, attempt);
     }
 
     private void unblockLater(UUID id, int attempt, Deadline bound) {
@@ -302,7 +300,7 @@ final class ReshardDonor implements AutoCloseable {
             boolean unblocked = change(
                     donated,
                     parts.operation("reshardCollection"),
-                    row -> MoveRows.state(row).equals(BLOCKED) ? unblocked(row, attempt) : row,
+                    row -> ReshardDonorState.of(row) == ReshardDonorState.BLOCKED ? unblocked(row, attempt) : row,
                     owned -> owned.release(all(owned.key())));
             if (unblocked) {
                 donated.blockAt(-1);
@@ -329,7 +327,7 @@ final class ReshardDonor implements AutoCloseable {
             boolean unused = change(
                     donated,
                     operation,
-                    row -> next(row, FOLLOWING, Integer.MAX_VALUE),
+                    row -> next(row, ReshardDonorState.FOLLOWING, Integer.MAX_VALUE),
                     owned -> owned.release(all(owned.key())));
             parts.member().transact(List.of(ReshardRows.DONORS), List.of(), operation, evaluation -> {
                 boolean gone = evaluation.delete(ReshardRows.DONORS, new BsonBinary(plan.id()));

@@ -12,9 +12,9 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.mover.OplogBatch;
 import io.ostraka.sharding.mover.SessionFeed;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
@@ -103,80 +103,30 @@ final class ReshardFeed {
         long from = after;
         while (true) {
             CompletableFuture<Void> ring = donated.bell().next();
-            Batch batch = batch(from);
-            boolean isLast = donated.blockedAt() > after && batch.upTo >= donated.blockedAt();
-            if (batch.count > 0 || isLast || poll.hasPassed()) {
-                batch.reply.close();
-                batch.sessions.putInto(batch.reply);
-                return batch.reply
-                        .put("upTo", batch.upTo)
-                        .put("more", batch.more)
-                        .build();
+            OplogBatch batch = batch(from);
+            boolean isLast = donated.blockedAt() > after && batch.upTo() >= donated.blockedAt();
+            if (batch.count() > 0 || isLast || poll.hasPassed()) {
+                return batch.finish().put("more", batch.hasMore()).build();
             }
             // Nothing up to there concerns the resharding, so it need not be read again.
-            from = batch.upTo;
+            from = batch.upTo();
             CompletableFuture<?> news = CompletableFuture.anyOf(
-                    ring, parts.member().views().progress().reaches(batch.upTo + 1));
+                    ring, parts.member().views().progress().reaches(batch.upTo() + 1));
             boolean unused = operation.waitFor(news, poll.nanosLeft());
         }
     }
 
-    private static final class Batch {
-        private final SessionFeed.OfRows sessions;
-        private final RawBuilder reply = new RawBuilder(4096).openArray("docs");
-        private int count;
-        private long upTo;
-        /** Whether there are rows already that did not fit. */
-        private boolean more;
-
-        Batch(SessionFeed.OfRows sessions) {
-            this.sessions = sessions;
-        }
-
-        void put(RawDocument document) {
-            reply.openDocument(Integer.toString(count++)).put("d", document).close();
-        }
-
-        void gone(BsonValue id) {
-            reply.openDocument(Integer.toString(count++)).put("i", id).close();
-        }
-    }
-
-    /** Rows after a time, whole proposals only. */
-    private Batch batch(long after) {
-        try (View view = parts.member().view();
-                OplogReader reader = new OplogReader(view, after + 1, 0)) {
-            Batch batch = new Batch(sessions.new OfRows(view));
-            batch.upTo = after;
+    private OplogBatch batch(long after) {
+        try (View view = parts.member().view()) {
             CollectionEntry entry = collection(view);
-            int scanned = 0;
-            long time = after;
-            Optional<OplogRow> row;
-            while ((row = reader.next()).isPresent()) {
-                boolean full = batch.reply.size() + batch.sessions.bytes()
-                                >= parts.limits().rowsBytes()
-                        || scanned >= parts.limits().rowsScanned();
-                if (full && row.get().time() != time) {
-                    batch.upTo = time;
-                    batch.more = true;
-                    return batch;
-                }
-                time = row.get().time();
-                scanned++;
-                if (concerns(row.get().header())) {
-                    add(batch, row.get(), equal(view, entry, row.get()));
-                }
-            }
-            batch.upTo = Math.max(after, view.time());
-            return batch;
+            return OplogBatch.read(
+                    view,
+                    entry.uuid(),
+                    after,
+                    sessions,
+                    parts.limits(),
+                    (batch, row) -> add(batch, row, equal(view, entry, row)));
         }
-    }
-
-    private boolean concerns(OplogRow.Header header) {
-        return header.collection().isPresent()
-                && header.collection().get().equals(donated.plan().uuid())
-                && header.recordId().isPresent()
-                && !header.moved();
     }
 
     /**
@@ -198,13 +148,13 @@ final class ReshardFeed {
     }
 
     /** @param now what there is of its {@code _id}, where it may be another document: of what has changed since there are more rows */
-    private void add(Batch batch, OplogRow row, Optional<RawDocument> now) {
+    private void add(OplogBatch batch, OplogRow row, Optional<RawDocument> now) {
         OplogRow.Header header = row.header();
-        header.statement().ifPresent(statement -> batch.sessions.add(statement.lsid()));
+        batch.addSession(header);
         if (row.after().filter(this::isIn).isPresent()) {
             batch.put(row.after().get());
         } else {
-            batch.gone(header.documentKey().orElseThrow().get("_id"));
+            batch.delete(header.documentKey().orElseThrow().get("_id"));
             now.filter(this::isIn).ifPresent(batch::put);
         }
     }

@@ -41,19 +41,8 @@ public final class MoveRows {
         return Namespace.parse(row.getString("ns").getValue());
     }
 
-    public static String state(BsonDocument row) {
-        return row.getString("state").getValue();
-    }
-
     /** What is moved, as far as it is known. */
     public static DocumentSum documents(BsonDocument row) {
         return DocumentSum.in(row);
-    }
-
-    /** A copy in another state. */
-    public static BsonDocument in(BsonDocument row, String state) {
-        BsonDocument copy = row.clone();
-        copy.put("state", new BsonString(state));
-        return copy;
     }
 }

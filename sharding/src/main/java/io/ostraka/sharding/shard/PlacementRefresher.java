@@ -15,6 +15,8 @@ import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.catalog.ReshardPlan;
+import io.ostraka.sharding.state.MigrationDonorState;
+import io.ostraka.sharding.state.MigrationRecipientState;
 import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.common.RefreshCounters;
 import java.util.List;
@@ -240,10 +242,10 @@ public final class PlacementRefresher {
                     continue;
                 }
                 KeyRange range = MoveRows.range(row);
-                blocked = switch (MoveRows.state(row)) {
-                    case "BLOCKED" -> blocked.block(range);
-                    case "COMMITTING" -> blocked.commit(range);
-                    default -> blocked;
+                blocked = switch (MigrationDonorState.of(row)) {
+                    case BLOCKED -> blocked.block(range);
+                    case COMMITTING -> blocked.commit(range);
+                    case FOLLOWING, GIVEN, ABORTED -> blocked;
                 };
             }
             return blocked;
@@ -254,13 +256,13 @@ public final class PlacementRefresher {
             for (BsonDocument row : StoredRows.all(evaluation.view(), MoveRows.DONATIONS)) {
                 KeyRange range = MoveRows.range(row);
                 boolean mine = MoveRows.uuid(row).equals(entry.uuid())
-                        && MoveRows.state(row).equals("COMMITTING")
+                        && MigrationDonorState.of(row) == MigrationDonorState.COMMITTING
                         && before.owned().covers(range)
                         && !now.owned().overlaps(range);
                 if (!mine) {
                     continue;
                 }
-                evaluation.put(MoveRows.DONATIONS, MoveRows.in(row, "GIVEN"));
+                evaluation.put(MoveRows.DONATIONS, MigrationDonorState.GIVEN.applyTo(row));
                 evaluation.disown(namespace, MoveRows.documents(row));
                 evaluation.put(
                         MoveRows.RANGE_DELETIONS,
@@ -279,11 +281,11 @@ public final class PlacementRefresher {
             for (BsonDocument row : StoredRows.all(evaluation.view(), MoveRows.RECEIPTS)) {
                 KeyRange range = MoveRows.range(row);
                 boolean mine = MoveRows.uuid(row).equals(entry.uuid())
-                        && MoveRows.state(row).equals("DRAINED")
+                        && MigrationRecipientState.of(row) == MigrationRecipientState.DRAINED
                         && now.owned().covers(range)
                         && !before.owned().overlaps(range);
                 if (mine) {
-                    evaluation.put(MoveRows.RECEIPTS, MoveRows.in(row, "RECEIVED"));
+                    evaluation.put(MoveRows.RECEIPTS, MigrationRecipientState.RECEIVED.applyTo(row));
                     evaluation.disown(namespace, MoveRows.documents(row).negated());
                 }
             }

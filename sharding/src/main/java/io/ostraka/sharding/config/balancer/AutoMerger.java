@@ -1,0 +1,146 @@
+package io.ostraka.sharding.config.balancer;
+
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.balancer.MergePolicy;
+import io.ostraka.sharding.catalog.ChunkRow;
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.config.zones.Zones;
+import io.ostraka.sharding.loop.Loop;
+import io.ostraka.wire.command.Deadline;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+
+/**
+ * Merges neighbours that hold little, now and then, as {@code automerge} in {@code config.settings} and {@code enableAutoMerge} of a
+ * collection allow, while the balancer is on. Chunks that are jumbo, that came a moment ago, or that meet where a zone ends stay. Empty
+ * ones were mostly split on purpose, before there are documents: they stay unless {@code enableAutoMerge} is set to true.
+ */
+public final class AutoMerger implements AutoCloseable {
+    /** Chunks whose sizes are asked for at once. */
+    private static final int ASKED = 1_000;
+    /** How long a shard may take to say how much is in them. */
+    private static final long SIZES_MILLIS = 300_000;
+
+    private final ConfigServices services;
+    private final Zones zones;
+    private final Balancer.Limits limits;
+    private final Loop loop;
+
+    public AutoMerger(ConfigServices services, Zones zones, Balancer.Limits limits) {
+        this.services = services;
+        this.zones = zones;
+        this.limits = limits;
+        this.loop = new Loop(services.clock());
+    }
+
+    public void start() {
+        loop.start("merger", limits.merges(), this::round);
+    }
+
+    private void round() {
+        services.catalog().history().trim(services.clock().wallMillis());
+        boolean on = services.settings().automerge()
+                && services.settings().balancerOn()
+                && services.settings().inWindow(services.clock().wallMillis());
+        for (CollectionRow row : services.catalog().collections(Optional.empty())) {
+            if (on && !loop.isClosed() && row.mayMerge() && row.mayBalance() && !row.isUnsplittable()) {
+                merge(row);
+            }
+        }
+    }
+
+    private void merge(CollectionRow row) {
+        merge(row, limits.settled(), row.mergesEmpty());
+    }
+
+    /** Merges also what came a moment ago, and what is empty. */
+    void mergeAll(CollectionRow row) {
+        merge(row, Duration.ZERO, true);
+    }
+
+    private void merge(CollectionRow row, Duration since, boolean empty) {
+        Set<ByteBuffer> edges = zones.edges(row);
+        long settled = (services.clock().wallMillis() - since.toMillis()) / 1_000;
+        List<ChunkRow> neighbours = new ArrayList<>();
+        for (ChunkRow chunk : services.catalog().chunks(row.namespace())) {
+            boolean stays =
+                    chunk.jumbo() || Integer.toUnsignedLong(chunk.since().getTime()) > settled;
+            boolean joins = !neighbours.isEmpty()
+                    && neighbours.size() < ASKED
+                    && chunk.shard().equals(neighbours.getFirst().shard())
+                    && !edges.contains(ByteBuffer.wrap(chunk.range().min()));
+            if (stays || !joins) {
+                merge(row, neighbours, empty);
+                neighbours.clear();
+            }
+            if (!stays) {
+                neighbours.add(chunk);
+            }
+        }
+        merge(row, neighbours, empty);
+    }
+
+    private void merge(CollectionRow row, List<ChunkRow> neighbours, boolean empty) {
+        if (neighbours.size() < 2) {
+            return;
+        }
+        long chunkBytes = services.settings().chunkBytes(row);
+        // One that must not be merged counts as one that is too large for it.
+        List<Long> bytes = bytes(row, neighbours).stream()
+                .map(size -> size == 0 && !empty ? Long.valueOf(chunkBytes) : size)
+                .toList();
+        for (int[] merge : MergePolicy.merges(bytes, chunkBytes)) {
+            ChunkRow unused = services.splits()
+                    .merge(
+                            row.namespace(),
+                            neighbours.get(merge[0]).min(),
+                            neighbours.get(merge[1]).max());
+        }
+    }
+
+    /** How much is in each chunk, as their shards count it. */
+    List<Long> bytes(CollectionRow row, List<ChunkRow> chunks) {
+        Map<ShardId, List<ChunkRow>> byShard = chunks.stream().collect(Collectors.groupingBy(ChunkRow::shard));
+        Map<ChunkRow, Long> all = new HashMap<>();
+        byShard.forEach((shard, its) -> {
+            for (int from = 0; from < its.size(); from += ASKED) {
+                List<ChunkRow> asked = its.subList(from, Math.min(its.size(), from + ASKED));
+                BsonArray sizes = sizes(row, shard, asked);
+                for (int i = 0; i < asked.size(); i++) {
+                    all.put(asked.get(i), sizes.get(i).asInt64().getValue());
+                }
+            }
+        });
+        return chunks.stream().map(all::get).toList();
+    }
+
+    private BsonArray sizes(CollectionRow row, ShardId shard, List<ChunkRow> chunks) {
+        BsonArray ranges = new BsonArray();
+        chunks.forEach(chunk -> ranges.add(new BsonDocument("min", chunk.min()).append("max", chunk.max())));
+        return services.shards()
+                .call(
+                        shard,
+                        new BsonDocument(
+                                        "_shardsvrChunkSizes",
+                                        new BsonString(row.namespace().toString()))
+                                .append("ranges", ranges),
+                        Deadline.in(services.clock(), SIZES_MILLIS))
+                .getArray("bytes");
+    }
+
+    @Override
+    public void close() {
+        loop.close();
+    }
+}

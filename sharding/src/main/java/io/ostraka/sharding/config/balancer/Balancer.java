@@ -1,0 +1,224 @@
+package io.ostraka.sharding.config.balancer;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.time.Bell;
+import io.ostraka.sharding.balancer.BalancerPolicy;
+import io.ostraka.sharding.catalog.DatabaseRow;
+import io.ostraka.sharding.catalog.MovePlan.Decision;
+import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.config.chunks.ChunkMigrations;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.config.services.MigrationRunner;
+import io.ostraka.sharding.ddl.MovePrimary;
+import io.ostraka.sharding.loop.Pause;
+import io.ostraka.wire.command.Deadline;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The balancer's loop on the leader of the config servers: gather, decide, move, note it in {@code config.actionlog}.
+ */
+public final class Balancer implements AutoCloseable {
+    /**
+     * Pauses.
+     *
+     * @param afterWork after a round that moved something
+     * @param idle after one that did not
+     * @param merges between looks for chunks to merge
+     * @param settled how long a chunk must have been on its shard before it is merged
+     * @param indexLooks between comparisons of the indexes that shards have
+     */
+    public record Limits(Duration afterWork, Duration idle, Duration merges, Duration settled, Duration indexLooks) {
+        public static final Limits DEFAULT = new Limits(
+                Duration.ofMillis(200),
+                Duration.ofSeconds(10),
+                Duration.ofHours(1),
+                Duration.ofMinutes(5),
+                Duration.ofMinutes(10));
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
+
+    private final ConfigServices services;
+    private final ChunkMigrations moves;
+    private final Defragmenter defragmenter;
+    private final Limits limits;
+    private final Pause pause;
+    private final Bell roundEnded = new Bell();
+    private final AtomicLong rounds = new AtomicLong();
+    private Thread thread;
+    private volatile boolean inRound;
+    private volatile String hindrance = "";
+
+    public Balancer(ConfigServices services, ChunkMigrations moves, Defragmenter defragmenter, Limits limits) {
+        this.defragmenter = defragmenter;
+        this.services = services;
+        this.moves = moves;
+        this.limits = limits;
+        pause = new Pause(services.clock());
+    }
+
+    public void start() {
+        thread = Thread.ofVirtual().name("balancer").start(this::loop);
+    }
+
+    boolean isInRound() {
+        return inRound;
+    }
+
+    long rounds() {
+        return rounds.get();
+    }
+
+    /** Ends the pause: something may be out of balance. */
+    public void wake() {
+        pause.wake();
+    }
+
+    /** Why the last round has not come to its moves, as when a shard did not say what it holds. */
+    public Optional<String> hindrance() {
+        return Optional.of(hindrance).filter(why -> !why.isEmpty());
+    }
+
+    /** Waits until no round runs. @return whether that was so in time */
+    boolean awaitNoRound(long nanos) {
+        try {
+            return roundEnded.await(() -> !inRound || pause.isClosed(), services.clock(), nanos);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private void loop() {
+        boolean moved = true;
+        while (pause.await(moved ? limits.afterWork() : limits.idle())) {
+            moved = false;
+            inRound = true;
+            try {
+                if (services.settings().balancerOn()
+                        && services.settings().inWindow(services.clock().wallMillis())) {
+                    moved = round();
+                    hindrance = "";
+                }
+            } catch (RuntimeException e) {
+                LogEvent.log(LOG.atInfo(), 20_000_043, "Balancer round failed: {reason}", e.getMessage());
+                hindrance = String.valueOf(e.getMessage());
+                note(0, 0, 0, hindrance);
+            } finally {
+                inRound = false;
+                long unused = rounds.incrementAndGet();
+                roundEnded.ring();
+            }
+        }
+    }
+
+    /** A move of a round. */
+    private record Begun(ShardId from, CompletableFuture<MigrationRunner.Outcome> outcome) {}
+
+    private boolean round() {
+        long started = services.clock().nanos();
+        moves.splitAtZones();
+        List<BalancerPolicy.Move> wanted = BalancerPolicy.plan(moves.gather());
+        boolean defragments = defragmenter.step(moves);
+        if (wanted.isEmpty()) {
+            return moveDatabase() || defragments;
+        }
+        List<Begun> begun = new ArrayList<>();
+        String error = "";
+        for (BalancerPolicy.Move move : wanted) {
+            try {
+                moves.begin(move).ifPresent(outcome -> begun.add(new Begun(move.from(), outcome)));
+            } catch (CommandException e) {
+                if (e.code() != ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS) {
+                    error = e.getMessage(); // that a user moves something there meanwhile is no failure
+                }
+            }
+        }
+        int moved = 0;
+        for (Begun each : begun) {
+            MigrationRunner.Outcome outcome = each.outcome.join();
+            boolean committed = outcome.decision() == Decision.COMMITTED;
+            moves.ended(each.from, committed ? "" : outcome.reason());
+            if (committed) {
+                moved++;
+            } else {
+                error = outcome.reason();
+            }
+        }
+        note((services.clock().nanos() - started) / 1_000_000, wanted.size(), moved, error);
+        return moved > 0;
+    }
+
+    /** Gives a database another primary whose own is to be emptied and has no chunks left. @return whether one was moved */
+    private boolean moveDatabase() {
+        List<ShardRow> shards = services.catalog().shards();
+        List<DatabaseRow> databases = services.catalog().databases();
+        Map<ShardId, Long> primaries =
+                databases.stream().collect(Collectors.groupingBy(DatabaseRow::primary, Collectors.counting()));
+        Optional<ShardId> to = shards.stream()
+                .filter(shard -> !shard.draining())
+                .map(ShardRow::id)
+                .min(Comparator.comparingLong((ShardId id) -> primaries.getOrDefault(id, 0L))
+                        .thenComparing(Comparator.naturalOrder()));
+        Optional<DatabaseRow> next = databases.stream()
+                .filter(database -> shards.stream()
+                        .anyMatch(shard -> shard.draining() && shard.id().equals(database.primary())))
+                .findFirst();
+        if (to.isEmpty() || next.isEmpty()) {
+            return false;
+        }
+        ShardId from = next.get().primary();
+        try {
+            BsonDocument unused = services.driver()
+                    .run(new MovePrimary(next.get().name(), from, to.get(), true), Deadline.never(services.clock()));
+            moves.ended(from, "");
+            return true;
+        } catch (CommandException failed) {
+            moves.ended(from, failed.getMessage());
+            throw failed;
+        }
+    }
+
+    private void note(long millis, int candidates, int moved, String error) {
+        BsonDocument details = new BsonDocument("executionTimeMillis", new BsonInt64(millis))
+                .append("errorOccured", BsonBoolean.valueOf(!error.isEmpty()))
+                .append("candidateChunks", new BsonInt32(candidates))
+                .append("chunksMoved", new BsonInt32(moved));
+        if (!error.isEmpty()) {
+            details.append("errmsg", new BsonString(error));
+        }
+        try {
+            services.store().commit(List.of(services.changelog().action("balancer.round", details)));
+        } catch (RuntimeException e) {
+            LOG.debug("the round is not in the actionlog: {}", e.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        pause.close();
+        roundEnded.ring();
+        if (thread != null) {
+            // A round waits for moves; they end when the client to the shards is closed.
+            thread.interrupt();
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.ostraka.sharding.config.balancer;
+
+import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
+
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.sharding.balancer.BalancerPolicy;
+import io.ostraka.sharding.balancer.ClusterState;
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.command.InternalCommand;
+import io.ostraka.sharding.config.chunks.ChunkMigrations;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.config.services.ShardingSettings;
+import io.ostraka.wire.command.Command;
+import io.ostraka.wire.command.Needs;
+import io.ostraka.wire.command.Operation;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonDouble;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+
+/**
+ * The balancer's commands, as users know them.
+ *
+ * <pre>
+ * { balancerStart: 1 }  →  { }
+ * { balancerStop: 1 }   →  { }   after the running round has ended; 50 if maxTimeMS passes first
+ * { balancerStatus: 1 } →  { mode: "full" | "off", inBalancerRound, numBalancerRounds }
+ * { balancerCollectionStatus: "db.coll" } → { chunkSize, balancerCompliant, firstComplianceViolation?, note? }
+ * </pre>
+ */
+public final class BalancerCommands {
+    /** How long {@code balancerStop} without a deadline waits for the moves of a round to end. */
+    private static final long ROUND_MILLIS = 600_000;
+
+    private final ConfigServices services;
+    private final Balancer balancer;
+    private final ChunkMigrations moves;
+
+    public BalancerCommands(ConfigServices services, Balancer balancer, ChunkMigrations moves) {
+        this.services = services;
+        this.balancer = balancer;
+        this.moves = moves;
+    }
+
+    public List<Command<?>> all() {
+        return List.of(
+                InternalCommand.of("balancerStart", Needs.Kind.WRITE, _ -> 1, this::start),
+                InternalCommand.of("balancerStop", Needs.Kind.WRITE, _ -> 1, this::stop),
+                InternalCommand.of("balancerStatus", Needs.Kind.READ, _ -> 1, this::status),
+                InternalCommand.of(
+                        "balancerCollectionStatus",
+                        Needs.Kind.READ,
+                        fields -> Namespace.parse(fields.ownString()),
+                        this::collectionStatus));
+    }
+
+    private BsonDocument start(int one, Operation operation) {
+        services.settings().switchBalancer(true);
+        services.log("balancer.start", "", new BsonDocument());
+        balancer.wake();
+        return new BsonDocument();
+    }
+
+    private BsonDocument stop(int one, Operation operation) {
+        services.settings().switchBalancer(false);
+        services.log("balancer.stop", "", new BsonDocument());
+        if (!balancer.awaitNoRound(operation.deadline().atMost(ROUND_MILLIS).nanosLeft())) {
+            throw MAX_TIME_MS_EXPIRED.because("The balancer is disabled, but waiting for its current round timed out");
+        }
+        return new BsonDocument();
+    }
+
+    private BsonDocument status(int one, Operation operation) {
+        return new BsonDocument("mode", new BsonString(services.settings().balancerOn() ? "full" : "off"))
+                .append("inBalancerRound", BsonBoolean.valueOf(balancer.isInRound()))
+                .append("numBalancerRounds", new BsonInt64(balancer.rounds()));
+    }
+
+    private BsonDocument collectionStatus(Namespace namespace, Operation operation) {
+        ClusterState state = moves.gather();
+        ClusterState.Collection collection = state.collections().stream()
+                .filter(each -> each.table().namespace().equals(namespace))
+                .findFirst()
+                .orElseThrow(() -> NAMESPACE_NOT_SHARDED.because("Collection '%s' is not sharded", namespace));
+        Optional<CollectionRow> defragmented = services.catalog()
+                .collection(namespace)
+                .filter(row -> row.defragmentation().isPresent());
+        if (defragmented.isPresent()) {
+            return new BsonDocument(
+                            "chunkSize", new BsonDouble((double) collection.chunkBytes() / ShardingSettings.MEGABYTE))
+                    .append("balancerCompliant", BsonBoolean.FALSE)
+                    .append("firstComplianceViolation", new BsonString("defragmentingChunks"))
+                    .append("details", Defragmenter.details(services, defragmented.get()));
+        }
+        Optional<BalancerPolicy.Reason> violation = BalancerPolicy.violation(state, collection);
+        BsonDocument reply = new BsonDocument(
+                        "chunkSize", new BsonDouble((double) collection.chunkBytes() / ShardingSettings.MEGABYTE))
+                .append("balancerCompliant", BsonBoolean.valueOf(violation.isEmpty()));
+        violation.ifPresent(reason -> {
+            reply.append("firstComplianceViolation", new BsonString(reason.word()));
+            obstacle(collection, reason).ifPresent(why -> reply.append("note", new BsonString(why)));
+        });
+        return reply;
+    }
+
+    /** Why nothing is done about it, if nothing is. */
+    private Optional<String> obstacle(ClusterState.Collection collection, BalancerPolicy.Reason reason) {
+        if (!services.settings().balancerOn()) {
+            return Optional.of("the balancer is disabled; run sh.startBalancer()");
+        }
+        if (!services.settings().inWindow(services.clock().wallMillis())) {
+            return Optional.of("the balancer is outside its active window");
+        }
+        if (!collection.mayLeave()) {
+            return Optional.of("migrations are disabled; run sh.enableMigrations(), or wait for resharding to finish");
+        }
+        if (!collection.mayMove() && reason != BalancerPolicy.Reason.DRAINING) {
+            return Optional.of("balancing is disabled for the collection; run sh.enableBalancing()");
+        }
+        return collection.table().shards().stream()
+                .flatMap(shard -> moves.lastFailure(shard).stream())
+                .findFirst()
+                .map(why -> "the last migration was aborted: " + why);
+    }
+}

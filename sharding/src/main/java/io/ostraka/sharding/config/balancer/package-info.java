@@ -1,0 +1,2 @@
+/** The balancer, the defragmenter, the AutoMerger and their commands. */
+package io.ostraka.sharding.config.balancer;

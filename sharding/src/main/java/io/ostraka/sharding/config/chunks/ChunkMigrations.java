@@ -1,0 +1,243 @@
+package io.ostraka.sharding.config.chunks;
+
+import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
+import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
+import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.placement.KeyRange;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.RoutingTable;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.sharding.balancer.BalancerPolicy;
+import io.ostraka.sharding.balancer.ClusterState;
+import io.ostraka.sharding.catalog.ChunkRow;
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.MovePlan;
+import io.ostraka.sharding.catalog.MovePlan.Decision;
+import io.ostraka.sharding.catalog.ShapeChanges;
+import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.config.services.MigrationRunner;
+import io.ostraka.sharding.config.zones.Zones;
+import io.ostraka.sharding.ddl.Coordinator;
+import io.ostraka.sharding.ddl.MovePrimary;
+import io.ostraka.wire.command.Deadline;
+import io.ostraka.wire.command.Operation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonValue;
+
+/** Makes moves happen: those users ask for, those the splitter asks for, and those the balancer decides. */
+public final class ChunkMigrations {
+    /** How long a shard may take to say how many bytes it holds. */
+    private static final long SIZES_MILLIS = 30_000;
+
+    private final ConfigServices services;
+    private final Zones zones;
+    /** Why the balancer's last move away from a shard was given up, until one succeeds. */
+    private final Map<ShardId, String> failures = new ConcurrentHashMap<>();
+
+    public ChunkMigrations(ConfigServices services, Zones zones) {
+        this.services = services;
+        this.zones = zones;
+    }
+
+    /** Notes how a move of the balancer has ended. @param failure why it was given up; empty if it was not */
+    public void ended(ShardId from, String failure) {
+        if (failure.isEmpty()) {
+            failures.remove(from);
+        } else {
+            failures.put(from, failure);
+        }
+    }
+
+    /** Why the balancer's last move away from a shard was given up, if it was. */
+    public Optional<String> lastFailure(ShardId from) {
+        return Optional.ofNullable(failures.get(from));
+    }
+
+    /** Splits chunks at the edges of zones. */
+    public void splitAtZones() {
+        for (CollectionRow row : services.catalog().collections(Optional.empty())) {
+            zones.splitAtEdges(row, services.catalog().chunks(row.namespace()));
+        }
+    }
+
+    /**
+     * Moves a range and waits until it has arrived.
+     *
+     * @throws io.ostraka.core.error.CommandException those of {@link io.ostraka.sharding.catalog.MovePlans#open}; 96 if the move was aborted; 50 if the deadline passes first (the move goes on)
+     */
+    public void move(
+            Namespace namespace,
+            BsonDocument min,
+            BsonDocument max,
+            ShardId to,
+            boolean waitForDelete,
+            Operation operation) {
+        services.awaitShape(namespace, operation);
+        Optional<MovePlan> plan = services.plans().open(namespace, min, max, to, waitForDelete);
+        if (plan.isEmpty()) {
+            return;
+        }
+        CompletableFuture<MigrationRunner.Outcome> running = services.moves().run(plan.get());
+        MigrationRunner.Outcome outcome = operation.await(
+                running,
+                operation.deadline().nanosLeft(),
+                () -> MAX_TIME_MS_EXPIRED.because(
+                        "operation exceeded time limit; the migration continues in the background"));
+        if (outcome.decision() == Decision.ABORTED) {
+            throw OPERATION_FAILED.because(
+                    "The migration of %s from '%s' to '%s' was aborted: %s",
+                    namespace, plan.get().from(), to, outcome.reason());
+        }
+    }
+
+    /** The same, but waits for moves that keep the donor or the recipient busy instead of failing. */
+    public void moveWhenFree(
+            Namespace namespace,
+            BsonDocument min,
+            BsonDocument max,
+            ShardId to,
+            boolean waitForDelete,
+            Operation operation) {
+        while (true) {
+            operation.checkAlive();
+            try {
+                move(namespace, min, max, to, waitForDelete, operation);
+                return;
+            } catch (CommandException e) {
+                List<MovePlan> others = services.plans().all();
+                if (e.code() != CONFLICTING_OPERATION_IN_PROGRESS || others.isEmpty()) {
+                    throw e;
+                }
+                for (MovePlan other : others) {
+                    MigrationRunner.Outcome unused =
+                            operation.await(services.moves().run(other));
+                }
+            }
+        }
+    }
+
+    /** Begins to move the chunk at the top of a rising key to the shard with the least data; does not wait. */
+    boolean moveTop(Namespace namespace, BsonDocument min, BsonDocument max) {
+        boolean wanted = services.settings().balancerOn()
+                && services.settings().inWindow(services.clock().wallMillis())
+                && services.catalog()
+                        .collection(namespace)
+                        .map(CollectionRow::mayBalance)
+                        .orElse(false);
+        if (!wanted) {
+            return false;
+        }
+        ClusterState state = gather();
+        Optional<ClusterState.Collection> collection = state.collections().stream()
+                .filter(each -> each.table().namespace().equals(namespace))
+                .findFirst();
+        Optional<ShardId> least = collection.flatMap(found -> {
+            ShardKey key = found.table().key();
+            return BalancerPolicy.topChunkRecipient(
+                    state, found, new KeyRange(key.encodeBound(min), key.encodeBound(max)));
+        });
+        if (least.isEmpty()) {
+            return false;
+        }
+        Optional<MovePlan> plan = services.plans().open(namespace, min, max, least.get(), false);
+        plan.ifPresent(begun -> {
+            CompletableFuture<MigrationRunner.Outcome> ignored =
+                    services.moves().run(begun);
+        });
+        return plan.isPresent();
+    }
+
+    /** What the balancer looks at, asked of all shards now. A shard that does not answer ends the round with its error. */
+    public ClusterState gather() {
+        List<ShardRow> shards = services.catalog().shards();
+        Map<String, Map<ShardId, Long>> bytes = new HashMap<>();
+        // Somebody has dropped the index of a hashed key: nothing moves until there is one again.
+        Set<String> stuck = new HashSet<>();
+        for (ShardRow shard : shards) {
+            BsonDocument reply = services.shards()
+                    .call(
+                            shard.id(),
+                            new BsonDocument("_shardsvrDataSizes", new BsonInt32(1)),
+                            Deadline.in(services.clock(), SIZES_MILLIS));
+            for (Map.Entry<String, BsonValue> size : reply.getDocument("bytes").entrySet()) {
+                bytes.computeIfAbsent(size.getKey(), _ -> new HashMap<>())
+                        .put(shard.id(), size.getValue().asNumber().longValue());
+            }
+            reply.getArray("withoutKeyIndex")
+                    .forEach(name -> stuck.add(name.asString().getValue()));
+        }
+        List<ClusterState.Collection> collections = new ArrayList<>();
+        for (CollectionRow row : services.catalog().collections(Optional.empty())) {
+            Optional<RoutingTable> table = services.catalog().table(row.namespace());
+            if (table.isEmpty()) {
+                continue;
+            }
+            Set<KeyRange> jumbo = new HashSet<>();
+            boolean moveJumbo = services.settings().movesJumbo();
+            for (ChunkRow chunk : services.catalog().chunks(row.namespace())) {
+                if (chunk.jumbo() && !moveJumbo) {
+                    jumbo.add(chunk.range());
+                }
+            }
+            boolean held = isHeld(row) || stuck.contains(row.namespace().toString());
+            collections.add(new ClusterState.Collection(
+                    table.get(),
+                    bytes.getOrDefault(row.namespace().toString(), Map.of()),
+                    services.settings().chunkBytes(row),
+                    row.mayBalance() && !held,
+                    row.mayMove() && !held,
+                    jumbo,
+                    zones.of(row)));
+        }
+        return new ClusterState(
+                shards.stream()
+                        .map(shard -> new ClusterState.Shard(shard.id(), shard.draining(), shard.zones()))
+                        .toList(),
+                collections);
+    }
+
+    /**
+     * Whether its chunks stay where they are for now: one that is never split goes where its database goes, and while indexes are
+     * changed there are no new owners.
+     */
+    private boolean isHeld(CollectionRow row) {
+        String database = row.namespace().database();
+        boolean withDatabase = row.isUnsplittable()
+                && services.driver()
+                        .running(Coordinator.id(MovePrimary.TYPE, database))
+                        .isPresent();
+        return withDatabase
+                || services.driver().running(ShapeChanges.id(row.namespace())).isPresent();
+    }
+
+    /** Begins a move the balancer decided; empty if the chunk is gone or a shard is busy. */
+    public Optional<CompletableFuture<MigrationRunner.Outcome>> begin(BalancerPolicy.Move move) {
+        Namespace namespace = move.collection().table().namespace();
+        Optional<ChunkRow> row = services.catalog()
+                .chunk(namespace, move.chunk().range().min())
+                .filter(chunk -> chunk.range().equals(move.chunk().range())
+                        && chunk.shard().equals(move.from()));
+        return row.flatMap(chunk -> services.plans()
+                        .open(
+                                namespace,
+                                chunk.min(),
+                                chunk.max(),
+                                move.to(),
+                                services.settings().waitsForDelete()))
+                .map(plan -> services.moves().run(plan));
+    }
+}

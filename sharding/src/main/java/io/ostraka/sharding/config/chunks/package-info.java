@@ -1,0 +1,2 @@
+/** Commands that split, merge and migrate chunks. */
+package io.ostraka.sharding.config.chunks;

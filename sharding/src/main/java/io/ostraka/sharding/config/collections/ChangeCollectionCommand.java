@@ -1,0 +1,103 @@
+package io.ostraka.sharding.config.collections;
+
+import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
+import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.placement.Generation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.command.InternalCommand;
+import io.ostraka.sharding.config.services.CollectionLookup;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.ddl.ChangeCollection;
+import io.ostraka.wire.command.Command;
+import io.ostraka.wire.command.Fields;
+import io.ostraka.wire.command.Needs;
+import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.CollectionUuid;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+
+/**
+ * Changes indexes or options of a tracked collection, on all shards that have some of it.
+ *
+ * <pre>
+ * { _configsvrChangeCollection: "db.coll", epoch, timestamp, command: { createIndexes | dropIndexes | collMod: name, ... } }
+ *   →  { replies: { shard: reply ... } }
+ * </pre>
+ *
+ * Refused with 13388 if the collection is not of the generation that the router has judged the command by.
+ */
+public final class ChangeCollectionCommand {
+    private record Request(Namespace namespace, Generation generation, BsonDocument command) {
+        static Request of(Fields fields) {
+            return new Request(
+                    Namespace.parse(fields.ownString()),
+                    new Generation(
+                            fields.requiredValue("epoch").asObjectId().getValue(),
+                            fields.requiredValue("timestamp").asTimestamp()),
+                    fields.requiredDocument("command").toBson());
+        }
+
+        /** The indexes that are to go, by name; empty for another command, and for all of them. */
+        Optional<List<String>> dropped() {
+            BsonValue which = command.get("index");
+            if (which.isArray()) {
+                return Optional.of(which.asArray().stream()
+                        .map(name -> name.asString().getValue())
+                        .toList());
+            }
+            return which.isString() && !which.asString().getValue().equals("*")
+                    ? Optional.of(List.of(which.asString().getValue()))
+                    : Optional.empty();
+        }
+    }
+
+    private final ConfigServices services;
+
+    private ChangeCollectionCommand(ConfigServices services) {
+        this.services = services;
+    }
+
+    public static Command<?> of(ConfigServices services) {
+        return InternalCommand.of(
+                "_configsvrChangeCollection",
+                Needs.Kind.WRITE,
+                Request::of,
+                new ChangeCollectionCommand(services)::run);
+    }
+
+    private BsonDocument run(Request request, Operation operation) {
+        CollectionRow row = services.catalog()
+                .collection(request.namespace)
+                .filter(found -> found.generation().equals(request.generation))
+                .orElseThrow(() ->
+                        STALE_CONFIG.because("'%s' was resharded or dropped during the operation", request.namespace));
+        if (request.command.get(CollectionUuid.FIELD) instanceof BsonBinary uuid) {
+            CollectionLookup.checkUuid(services, request.namespace, Optional.of(uuid.asUuid()), operation);
+        }
+        boolean aborted = request.command.getFirstKey().equals("dropIndexes")
+                && services.driver().abortBuild(request.namespace, request.dropped(), operation.deadline());
+        try {
+            return services.driver()
+                    .run(
+                            new ChangeCollection(new ChangeCollection.Request(
+                                    request.namespace,
+                                    row.uuid(),
+                                    row.generation(),
+                                    row.key(),
+                                    !row.isUnsplittable(),
+                                    request.command)),
+                            operation.deadline());
+        } catch (CommandException gone) {
+            if (aborted && gone.code() == INDEX_NOT_FOUND) {
+                return new BsonDocument("replies", new BsonDocument()); // it was only being built
+            }
+            throw gone;
+        }
+    }
+}

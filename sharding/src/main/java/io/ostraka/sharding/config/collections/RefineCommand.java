@@ -1,0 +1,107 @@
+package io.ostraka.sharding.config.collections;
+
+import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Generation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.config.services.CollectionLookup;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.config.services.HashSelection;
+import io.ostraka.sharding.ddl.RefineShardKey;
+import io.ostraka.wire.command.Command;
+import io.ostraka.wire.command.Fields;
+import io.ostraka.wire.command.Needs;
+import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.CollectionUuid;
+import java.util.Optional;
+import org.bson.BsonDocument;
+
+/**
+ * {@code refineCollectionShardKey}: makes a shard key longer, so that chunks of one key value can be split.
+ *
+ * <pre>{ refineCollectionShardKey: "db.coll", key: {old fields ..., more fields}, enforceUniquenessCheck: true? }  →  { }</pre>
+ *
+ * No document moves: bounds get MinKey for the new fields, in a new generation. Each shard with chunks needs an index
+ * that begins with the new key. The same key again changes nothing.
+ */
+public final class RefineCommand implements Command<RefineCommand.Request> {
+    record Request(Namespace namespace, ShardKey key, boolean checkUniqueness) {}
+
+    private final ConfigServices services;
+
+    public RefineCommand(ConfigServices services) {
+        this.services = services;
+    }
+
+    @Override
+    public String name() {
+        return "refineCollectionShardKey";
+    }
+
+    @Override
+    public Needs needs() {
+        return Needs.internal(Needs.Kind.WRITE);
+    }
+
+    @Override
+    public Request parse(Fields fields) {
+        CollectionUuid.parse(fields);
+        return new Request(
+                Namespace.parse(fields.ownString()),
+                ShardKey.parse(fields.requiredDocument("key")),
+                fields.bool("enforceUniquenessCheck", true));
+    }
+
+    @Override
+    public RawDocument run(Request request, Operation operation) {
+        CollectionRow row = CollectionLookup.sharded(services, request.namespace, operation);
+        if (!row.key().isSupportedBy(request.key.pattern())) {
+            throw INVALID_OPTIONS.because(
+                    "refineCollectionShardKey shard key %s must extend the current key %s: the same fields "
+                            + "first, in the same order",
+                    request.key, row.key());
+        }
+        ShardKey longer = request.key
+                .withDefaults(row.key().defaults())
+                .withHashVersion(row.key().hashVersion());
+        Optional<ShardId> owner = services.catalog()
+                .table(request.namespace)
+                .flatMap(table -> table.shards().stream().findFirst());
+        if (!row.key().hasHashed() && owner.isPresent()) {
+            longer = HashSelection.inPlace(services, request.namespace, longer, owner.get(), operation);
+        }
+        if (row.key().equals(longer)) {
+            return RawDocument.EMPTY;
+        }
+        services.log(
+                "refineCollectionShardKey.start",
+                request.namespace.toString(),
+                new BsonDocument("oldKey", row.key().describe()).append("newKey", longer.describe()));
+        return RawDocument.of(services.driver()
+                .run(
+                        new RefineShardKey(new RefineShardKey.Request(
+                                request.namespace,
+                                row.uuid(),
+                                longer,
+                                new Generation(
+                                        services.ids().objectId(),
+                                        services.store().tick()),
+                                services
+                                        .catalog()
+                                        .table(request.namespace)
+                                        .orElseThrow(() -> NAMESPACE_NOT_SHARDED.because(
+                                                "Collection '%s' was dropped during the operation", request.namespace))
+                                        .shards()
+                                        .stream()
+                                        .sorted()
+                                        .toList(),
+                                row.unique(),
+                                request.checkUniqueness)),
+                        operation.deadline()));
+    }
+}

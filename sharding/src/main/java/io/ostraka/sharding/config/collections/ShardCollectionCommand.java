@@ -1,0 +1,380 @@
+package io.ostraka.sharding.config.collections;
+
+import static io.ostraka.core.error.ErrorCode.ALREADY_INITIALIZED;
+import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
+import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
+import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
+import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
+import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.placement.Generation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.DatabaseRow;
+import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.config.services.CollectionLookup;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.config.services.HashSelection;
+import io.ostraka.sharding.config.zones.Zones;
+import io.ostraka.sharding.ddl.Distribution;
+import io.ostraka.sharding.ddl.InitialChunks;
+import io.ostraka.sharding.ddl.ShardCollection;
+import io.ostraka.wire.command.Command;
+import io.ostraka.wire.command.Fields;
+import io.ostraka.wire.command.Needs;
+import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.CollectionUuid;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonType;
+
+/**
+ * {@code shardCollection}: spreads a collection over the shards by a key.
+ *
+ * <pre>{ shardCollection: "db.coll", key: {field: 1 | "hashed" ...}, unique: false?, numInitialChunks: n?,
+ *   presplitHashedZones: false?, timeseries: {…}?, collation: {locale: "simple"}?, implicitlyCreateIndex: true?, enforceUniquenessCheck: true? }
+ * →  { collectionsharded: "db.coll" }</pre>
+ *
+ * Makes the database, the collection and the index where they are missing and the collection is empty. A collection
+ * with documents needs the index, and the error names it. Asking again for what is there changes nothing.
+ *
+ * <p>Where zones were made before, a collection without documents begins with chunks that lie in them; with
+ * {@code presplitHashedZones} there is one for each shard of a zone.
+ */
+public final class ShardCollectionCommand implements Command<ShardCollectionCommand.Request> {
+
+    /** How often it begins again because the tracked collection it began with is gone. */
+    private static final int BEGINNINGS = 20;
+
+    /** The boolean options of the command. */
+    enum Option {
+        UNIQUE,
+        SIMPLE_COLLATION,
+        IMPLICITLY_CREATE_INDEX,
+        ENFORCE_UNIQUENESS_CHECK,
+        PRESPLIT_HASHED_ZONES
+    }
+
+    record Request(
+            Namespace namespace,
+            ShardKey key,
+            long numInitialChunks,
+            Set<Option> options,
+            Optional<BsonDocument> timeseries) {
+        boolean has(Option option) {
+            return options.contains(option);
+        }
+
+        Request {
+            options = Set.copyOf(options);
+            boolean unique = options.contains(Option.UNIQUE);
+            if (options.contains(Option.PRESPLIT_HASHED_ZONES) && !key.hasHashed()) {
+                throw INVALID_OPTIONS.because(
+                        "presplitHashedZones requires a shard key with a hashed field. Ranged keys are pre-split "
+                                + "by zone automatically.");
+            }
+            String name = namespace.toString();
+            if (name.getBytes(StandardCharsets.UTF_8).length > Namespace.MAX_SHARDED_BYTES) {
+                throw INVALID_NAMESPACE.because(
+                        "'%s' is too long for a sharded collection: at most %d bytes",
+                        name, Namespace.MAX_SHARDED_BYTES);
+            }
+            if (namespace.database().equals("local")) {
+                throw INVALID_OPTIONS.because("Collections of the local database cannot be sharded");
+            }
+            if (namespace.database().equals("admin") || namespace.database().equals("config")) {
+                throw ILLEGAL_OPERATION.because(
+                        "Collections of the %s database cannot be sharded", namespace.database());
+            }
+            if (namespace.isSystem()) {
+                throw ILLEGAL_OPERATION.because("System collection '%s' cannot be sharded", name);
+            }
+            if (unique && !key.defaults().isEmpty()) {
+                throw INVALID_OPTIONS.because(
+                        "A shard key with defaults cannot be unique: a unique index treats missing and null as "
+                                + "equal, but they can be on different shards");
+            }
+            if (unique && key.hasHashed()) {
+                throw INVALID_OPTIONS.because(
+                        "A hashed shard key cannot be unique. Omit 'unique' and create a unique index on the "
+                                + "field, or use a ranged key.");
+            }
+        }
+    }
+
+    private final ConfigServices services;
+    private final Zones zones;
+
+    public ShardCollectionCommand(ConfigServices services, Zones zones) {
+        this.services = services;
+        this.zones = zones;
+    }
+
+    @Override
+    public String name() {
+        return "shardCollection";
+    }
+
+    @Override
+    public List<String> aliases() {
+        return List.of("shardcollection");
+    }
+
+    @Override
+    public Needs needs() {
+        return Needs.internal(Needs.Kind.WRITE);
+    }
+
+    @Override
+    public Request parse(Fields fields) {
+        Optional<BsonDocument> collation = fields.document("collation").map(RawDocument::toBson);
+        if (collation.isPresent()
+                && !new BsonString("simple").equals(collation.get().get("locale"))) {
+            throw BAD_VALUE.because("The collation for shardCollection must be {locale: 'simple'}");
+        }
+        CollectionUuid.parse(fields);
+        Namespace namespace = Namespace.parse(fields.ownString());
+        ShardKey key = ShardKey.parse(fields.requiredDocument("key"));
+        Set<Option> options = EnumSet.noneOf(Option.class);
+        if (fields.bool("unique", false)) {
+            options.add(Option.UNIQUE);
+        }
+        if (collation.isPresent()) {
+            options.add(Option.SIMPLE_COLLATION);
+        }
+        if (fields.bool("implicitlyCreateIndex", true)) {
+            options.add(Option.IMPLICITLY_CREATE_INDEX);
+        }
+        if (fields.bool("enforceUniquenessCheck", true)) {
+            options.add(Option.ENFORCE_UNIQUENESS_CHECK);
+        }
+        if (fields.bool("presplitHashedZones", false)) {
+            options.add(Option.PRESPLIT_HASHED_ZONES);
+        }
+        return new Request(
+                namespace,
+                key,
+                fields.wholeNumber("numInitialChunks", 0),
+                options,
+                fields.document("timeseries").map(RawDocument::toBson));
+    }
+
+    @Override
+    public RawDocument run(Request request, Operation operation) {
+        for (int begun = 1; ; begun++) {
+            CollectionLookup.checkUuid(services, request.namespace, CollectionUuid.of(operation), operation);
+            Optional<CollectionRow> existing = services.catalog().collection(request.namespace);
+            try {
+                return once(request, existing, operation);
+            } catch (CommandException failed) {
+                // A collection that is dropped meanwhile is one that does not exist: it is made.
+                boolean changed = existing.map(row -> !isThere(row))
+                        .orElseGet(() -> failed.code() == CONFLICTING_OPERATION_IN_PROGRESS);
+                if (begun == BEGINNINGS || !changed) {
+                    throw failed;
+                }
+                operation.checkAlive();
+            }
+        }
+    }
+
+    private boolean isThere(CollectionRow row) {
+        return services.catalog()
+                .collection(row.namespace())
+                .filter(now -> now.uuid().equals(row.uuid()))
+                .isPresent();
+    }
+
+    private RawDocument once(Request request, Optional<CollectionRow> existing, Operation operation) {
+        if (existing.isPresent() && existing.get().isUnsplittable()) {
+            // No index may go between the look at it and the change of the key.
+            Void unused = services.driver().whileStill(request.namespace.toString(), operation.deadline(), () -> {
+                shardWhereItIs(request, existing.get(), operation);
+                return null;
+            });
+            return RawDocument.of(new BsonDocument("collectionsharded", new BsonString(request.namespace.toString())));
+        }
+        Optional<RawDocument> done = alreadyDone(request);
+        if (done.isPresent()) {
+            return done.get();
+        }
+        DatabaseRow database = services.catalog().createDatabase(request.namespace.database(), Optional.empty());
+        request.timeseries.ifPresent(series -> services.shards()
+                .call(
+                        database.primary(),
+                        new BsonDocument("create", new BsonString(request.namespace.collection()))
+                                .append("timeseries", series)
+                                .append("$db", new BsonString(request.namespace.database())),
+                        operation.deadline()));
+        List<ShardId> shards = new ArrayList<>();
+        shards.add(database.primary());
+        for (ShardRow shard : services.catalog().shards()) {
+            if (!shard.id().equals(database.primary()) && !shard.draining()) {
+                shards.add(shard.id());
+            }
+        }
+        ShardCollection coordinator = new ShardCollection(new ShardCollection.Request(
+                request.namespace,
+                HashSelection.inPlace(services, request.namespace, request.key, database.primary(), operation),
+                request.has(Option.UNIQUE),
+                request.has(Option.IMPLICITLY_CREATE_INDEX),
+                request.has(Option.ENFORCE_UNIQUENESS_CHECK),
+                request.has(Option.SIMPLE_COLLATION),
+                shards,
+                chunks(request, shards.size()),
+                homes(request),
+                request.has(Option.PRESPLIT_HASHED_ZONES),
+                services.ids().objectId(),
+                services.store().tick(),
+                services.clock().wallMillis(),
+                false));
+        services.log(
+                "shardCollection.start",
+                request.namespace.toString(),
+                new BsonDocument("shardKey", request.key.toBson())
+                        .append("primary", new BsonString(database.primary().name())));
+        try {
+            return RawDocument.of(
+                    services.driver().run(coordinator, () -> checkUntracked(request.namespace), operation.deadline()));
+        } catch (CommandException e) {
+            // Another router may have asked at the same time and come first.
+            return alreadyDone(request).orElseThrow(() -> e);
+        }
+    }
+
+    /** Another change of the collection may have ended while this one waited for it. */
+    private void checkUntracked(Namespace namespace) {
+        if (services.catalog().collection(namespace).isPresent()) {
+            throw CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "'%s' was changed during the operation. Retry the operation.", namespace);
+        }
+    }
+
+    /** @throws CommandException 23 AlreadyInitialized if it is sharded in another way */
+    private Optional<RawDocument> alreadyDone(Request request) {
+        Optional<CollectionRow> existing = services.catalog().collection(request.namespace);
+        if (existing.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean same =
+                existing.get().key().equals(request.key) && existing.get().unique() == request.has(Option.UNIQUE);
+        if (!same) {
+            throw ALREADY_INITIALIZED.because(
+                    "Collection '%s' is already sharded, with key %s%s",
+                    request.namespace, existing.get().key(), existing.get().unique() ? " unique" : "");
+        }
+        return Optional.of(
+                RawDocument.of(new BsonDocument("collectionsharded", new BsonString(request.namespace.toString()))));
+    }
+
+    /** A collection that was moved away from its database's primary is sharded on the shard where it is, as one chunk. */
+    private void shardWhereItIs(Request request, CollectionRow row, Operation operation) {
+        ShardId owner = services.catalog()
+                .table(request.namespace)
+                .orElseThrow(() -> CONFLICTING_OPERATION_IN_PROGRESS.because(
+                        "'%s' was dropped during the operation", request.namespace))
+                .shards()
+                .iterator()
+                .next();
+        ShardKey key = HashSelection.inPlace(services, request.namespace, request.key, owner, operation);
+        BsonDocument unusedChecked = services.shards()
+                .call(
+                        owner,
+                        new BsonDocument("_shardsvrCheckKeyIndex", new BsonString(request.namespace.toString()))
+                                .append("key", key.toBson())
+                                .append("unique", BsonBoolean.valueOf(request.has(Option.UNIQUE)))
+                                .append(
+                                        "enforceUniquenessCheck",
+                                        BsonBoolean.valueOf(request.has(Option.ENFORCE_UNIQUENESS_CHECK))),
+                        operation.deadline());
+        services.driver().settleMoves(request.namespace);
+        boolean done = services.changes()
+                .makeWhole(
+                        request.namespace,
+                        row.uuid(),
+                        new CollectionRow.Form(key, request.has(Option.UNIQUE), false),
+                        new Generation(
+                                services.ids().objectId(), services.store().tick()),
+                        owner);
+        if (!done) {
+            throw CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "'%s' has moved during the operation. Retry the operation.", request.namespace);
+        }
+        BsonDocument unusedRefreshed = services.shards()
+                .call(
+                        owner,
+                        new BsonDocument("_shardsvrRefreshPlacement", new BsonString(request.namespace.toString())),
+                        operation.deadline());
+    }
+
+    /** Where the zones that were made before want their ranges. */
+    private List<Distribution.Home> homes(Request request) {
+        List<BsonDocument> rows = zones.rows(request.namespace);
+        if (request.has(Option.PRESPLIT_HASHED_ZONES) && rows.isEmpty()) {
+            throw INVALID_OPTIONS.because(
+                    "presplitHashedZones requires zones, but '%s' has none. Define them with sh.updateZoneKeyRange first.",
+                    request.namespace);
+        }
+        List<Distribution.Home> homes = new ArrayList<>();
+        try {
+            homes.addAll(Zones.homes(request.key, rows, services.catalog().shards()));
+        } catch (CommandException ofOtherKey) {
+            if (ofOtherKey.code() != BAD_VALUE) {
+                throw ofOtherKey;
+            }
+            throw INVALID_OPTIONS.because(
+                    "A zone range of '%s' does not match shard key %s: %s. Remove it with "
+                            + "sh.removeRangeFromZone, or shard by its fields.",
+                    request.namespace, request.key, ofOtherKey.getMessage());
+        }
+        if (request.has(Option.PRESPLIT_HASHED_ZONES) && !request.key.isHashed(0)) {
+            homes.forEach(home -> checkPresplit(request.key, home));
+        }
+        return homes;
+    }
+
+    /** What lies above the first keys of a range is cut by their hashes only if all of them are in it. */
+    private static void checkPresplit(ShardKey key, Distribution.Home home) {
+        boolean fromHashed = false;
+        boolean ends = false;
+        for (int i = 0; i < key.fields().size(); i++) {
+            String field = key.fields().get(i);
+            fromHashed |= key.isHashed(i);
+            if (fromHashed && home.min().get(field).getBsonType() != BsonType.MIN_KEY) {
+                throw INVALID_OPTIONS.because(
+                        "presplitHashedZones needs ranges that begin at MinKey in '%s', unlike %s",
+                        field, home.min().toJson());
+            }
+            ends |= !fromHashed && !home.min().get(field).equals(home.max().get(field));
+        }
+        if (!ends) {
+            throw INVALID_OPTIONS.because(
+                    "presplitHashedZones requires a field before the hashed field to differ between the zone "
+                            + "bounds %s and %s",
+                    home.min().toJson(), home.max().toJson());
+        }
+    }
+
+    private static int chunks(Request request, int shards) {
+        if (!request.key.isHashed(0)) {
+            return 1;
+        }
+        long most = (long) InitialChunks.MAX_PER_SHARD * shards;
+        if (request.numInitialChunks < 0 || request.numInitialChunks > most) {
+            throw INVALID_OPTIONS.because(
+                    "numInitialChunks must be 1 to %d with %d shards, not %d", most, shards, request.numInitialChunks);
+        }
+        return request.numInitialChunks == 0 ? shards : (int) request.numInitialChunks;
+    }
+}

@@ -1,0 +1,2 @@
+/** DDL commands that shard, modify, rename and drop collections. */
+package io.ostraka.sharding.config.collections;

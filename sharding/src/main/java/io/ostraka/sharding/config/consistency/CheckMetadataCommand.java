@@ -1,0 +1,150 @@
+package io.ostraka.sharding.config.consistency;
+
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.sharding.catalog.ClusterCatalog;
+import io.ostraka.sharding.catalog.DatabaseRow;
+import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.command.InternalCommand;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.config.zones.Zones;
+import io.ostraka.sharding.consistency.Inconsistency;
+import io.ostraka.sharding.consistency.LocalCollection;
+import io.ostraka.sharding.consistency.MetadataCheck;
+import io.ostraka.sharding.ddl.Coordinator;
+import io.ostraka.sharding.ddl.ReshardCollection;
+import io.ostraka.wire.command.Command;
+import io.ostraka.wire.command.Needs;
+import io.ostraka.wire.command.Operation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+
+/**
+ * Whether the catalog of a database is whole, and its shards have what it says.
+ *
+ * <pre>
+ * { _configsvrCheckMetadata: "db", collection: name?, checkIndexes: b?, lockMillis: n? }  →  { inconsistencies: [{type, description, details} ...] }
+ * </pre>
+ *
+ * No collection of the database is changed meanwhile. What is being moved may look wrong for a moment, so only what looks wrong
+ * twice is; collections that are being resharded or moved as a whole are left out.
+ */
+public final class CheckMetadataCommand {
+    /** How long it waits for changes of the database's collections. */
+    private static final long LOCK_MILLIS = 300_000;
+    /** Between two looks: longer than shards mostly take to learn of a move's end. */
+    private static final long PAUSE_NANOS = 200_000_000;
+    /** Reported at the most: they must fit one reply. */
+    private static final int REPORTED = 5_000;
+
+    private record Request(String database, Optional<String> collection, boolean indexes, long lockMillis) {}
+
+    private final ConfigServices services;
+
+    public CheckMetadataCommand(ConfigServices services) {
+        this.services = services;
+    }
+
+    public static Command<?> of(ConfigServices services) {
+        return InternalCommand.of(
+                "_configsvrCheckMetadata",
+                Needs.Kind.READ,
+                fields -> new Request(
+                        fields.ownString(),
+                        fields.string("collection"),
+                        fields.bool("checkIndexes", false),
+                        fields.wholeNumber("lockMillis", LOCK_MILLIS)),
+                new CheckMetadataCommand(services)::run);
+    }
+
+    /** How many collections of a database have not the same indexes on all shards that own some of them. */
+    long inconsistentIndexes(String database, Operation operation) {
+        return found(new Request(database, Optional.empty(), true, LOCK_MILLIS), operation).stream()
+                .filter(Inconsistency.INCONSISTENT_INDEX::is)
+                .map(wrong -> wrong.getDocument("details").get("namespace"))
+                .distinct()
+                .count();
+    }
+
+    private List<BsonDocument> found(Request request, Operation operation) {
+        return services.driver()
+                .whileStill(
+                        request.database,
+                        operation.deadline().atMost(request.lockMillis),
+                        () -> look(request, operation));
+    }
+
+    private BsonDocument run(Request request, Operation operation) {
+        List<BsonDocument> wrong = found(request, operation);
+        return new BsonDocument("inconsistencies", new BsonArray(wrong.subList(0, Math.min(REPORTED, wrong.size()))));
+    }
+
+    private List<BsonDocument> look(Request request, Operation operation) {
+        List<BsonDocument> first = MetadataCheck.of(gather(request, operation), request.indexes);
+        if (first.isEmpty()) {
+            return first;
+        }
+        operation.sleep(Duration.ofNanos(PAUSE_NANOS));
+        List<BsonDocument> second = MetadataCheck.of(gather(request, operation), request.indexes);
+        return second.stream().filter(first::contains).toList();
+    }
+
+    private MetadataCheck.Found gather(Request request, Operation operation) {
+        List<LocalCollection> local = new ArrayList<>();
+        for (ShardRow shard : services.catalog().shards()) {
+            BsonDocument reply = services.shards()
+                    .call(
+                            shard.id(),
+                            new BsonDocument("_shardsvrLocalCatalog", new BsonString(request.database)),
+                            operation.deadline());
+            for (BsonValue collection : reply.getArray("collections")) {
+                local.add(LocalCollection.of(shard.id(), collection.asDocument()));
+            }
+        }
+        List<BsonDocument> collections = new ArrayList<>();
+        Set<String> left = new HashSet<>();
+        for (BsonDocument row : services.store().find(ClusterCatalog.COLLECTIONS, new BsonDocument())) {
+            Namespace namespace = Namespace.parse(row.getString("_id").getValue());
+            if (row.containsKey("reshardingFields")
+                    || services.driver()
+                            .running(Coordinator.id(ReshardCollection.TYPE, namespace.toString()))
+                            .isPresent()) {
+                left.add(namespace.toString());
+            } else if (isWanted(request, namespace)) {
+                collections.add(row);
+            }
+        }
+        local.removeIf(each -> left.contains(each.namespace().toString()) || !isWanted(request, each.namespace()));
+        Map<UUID, List<BsonDocument>> chunks = new HashMap<>();
+        Map<String, List<BsonDocument>> zones = new HashMap<>();
+        for (BsonDocument row : collections) {
+            chunks.put(
+                    row.getBinary("uuid").asUuid(),
+                    services.store().find(ClusterCatalog.CHUNKS, new BsonDocument("uuid", row.get("uuid"))));
+            zones.put(
+                    row.getString("_id").getValue(),
+                    services.store().find(Zones.TAGS, new BsonDocument("ns", row.get("_id"))));
+        }
+        return new MetadataCheck.Found(
+                services.catalog().database(request.database).map(DatabaseRow::primary),
+                collections,
+                chunks,
+                zones,
+                local);
+    }
+
+    private static boolean isWanted(Request request, Namespace namespace) {
+        return namespace.database().equals(request.database)
+                && request.collection.map(namespace.collection()::equals).orElse(true);
+    }
+}

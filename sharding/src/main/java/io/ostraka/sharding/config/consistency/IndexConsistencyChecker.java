@@ -1,0 +1,62 @@
+package io.ostraka.sharding.config.consistency;
+
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.loop.Loop;
+import io.ostraka.wire.command.Deadline;
+import io.ostraka.wire.command.Operation;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+
+/**
+ * Compares the indexes of sharded collections on their shards now and then. Shards are kept alike by every change that goes
+ * through a router; what somebody did on a shard itself shows here, and {@code checkMetadataConsistency} names it.
+ */
+public final class IndexConsistencyChecker implements AutoCloseable {
+    private final ConfigServices services;
+    private final Duration pauses;
+    private final Operation untilClosed;
+    private final CheckMetadataCommand check;
+    private final Loop loop;
+    private volatile long different;
+
+    /** @param untilClosed what its looks are part of */
+    public IndexConsistencyChecker(ConfigServices services, Duration pauses, Operation untilClosed) {
+        this.services = services;
+        this.pauses = pauses;
+        this.untilClosed = untilClosed;
+        this.check = new CheckMetadataCommand(services);
+        this.loop = new Loop(services.clock());
+    }
+
+    public void start() {
+        loop.start("index-looks", pauses, this::round);
+    }
+
+    private void round() {
+        Operation looking = untilClosed.task("shardedIndexConsistency", Deadline.never(services.clock()));
+        List<String> databases = services.catalog().collections(Optional.empty()).stream()
+                .filter(row -> !row.isUnsplittable())
+                .map((CollectionRow row) -> row.namespace().database())
+                .distinct()
+                .toList();
+        long found = 0;
+        for (String database : databases) {
+            found += check.inconsistentIndexes(database, looking);
+        }
+        different = found;
+    }
+
+    /** {@code {numShardedCollectionsWithInconsistentIndexes: n}}, as the last look has found. */
+    public BsonDocument toBson() {
+        return new BsonDocument("numShardedCollectionsWithInconsistentIndexes", new BsonInt64(different));
+    }
+
+    @Override
+    public void close() {
+        loop.close();
+    }
+}

@@ -1,0 +1,77 @@
+package io.ostraka.sharding.config.databases;
+
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.catalog.DatabaseRow;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.ddl.MovePrimary;
+import io.ostraka.wire.command.Command;
+import io.ostraka.wire.command.Fields;
+import io.ostraka.wire.command.Needs;
+import io.ostraka.wire.command.Operation;
+import java.util.List;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+
+/**
+ * {@code movePrimary}: moves a database's untracked collections to another shard, while they are read and written, and
+ * makes that shard the database's primary.
+ *
+ * <pre>{ movePrimary: db, to: shard }  →  { }</pre>
+ *
+ * See {@link MovePrimary}, {@link PrimaryMoves}. Asking again waits for the end of what is under way.
+ */
+public final class MovePrimaryCommand implements Command<MovePrimaryCommand.Request> {
+    record Request(String database, ShardId to) {}
+
+    private final ConfigServices services;
+
+    public MovePrimaryCommand(ConfigServices services) {
+        this.services = services;
+    }
+
+    @Override
+    public String name() {
+        return "movePrimary";
+    }
+
+    @Override
+    public List<String> aliases() {
+        return List.of("moveprimary");
+    }
+
+    @Override
+    public Needs needs() {
+        return Needs.internal(Needs.Kind.WRITE);
+    }
+
+    @Override
+    public Request parse(Fields fields) {
+        Namespace.checkDatabase(fields.ownString());
+        return new Request(fields.ownString(), new ShardId(fields.requiredString("to")));
+    }
+
+    @Override
+    public RawDocument run(Request request, Operation operation) {
+        if (List.of("admin", "config", "local").contains(request.database)) {
+            throw ErrorCode.INVALID_OPTIONS.because("The primary of database '%s' cannot be moved", request.database);
+        }
+        DatabaseRow row = services.catalog()
+                .database(request.database)
+                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Database '%s' does not exist", request.database));
+        if (row.primary().equals(request.to)) {
+            return RawDocument.of(new BsonDocument("primary", new BsonString(request.to.name())));
+        }
+        ShardId to = services.catalog().taker(request.to).id();
+        services.log(
+                "movePrimary.start",
+                request.database,
+                new BsonDocument("from", new BsonString(row.primary().name())).append("to", new BsonString(to.name())));
+        return RawDocument.of(services.driver()
+                .run(new MovePrimary(request.database, row.primary(), to, false), operation.deadline()));
+    }
+}

@@ -1,0 +1,240 @@
+package io.ostraka.sharding.config.databases;
+
+import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.DatabaseRow;
+import io.ostraka.sharding.config.chunks.ChunkMigrations;
+import io.ostraka.sharding.config.resharding.MoveCollectionCommands;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.ddl.Jobs;
+import io.ostraka.wire.command.Operation;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.bson.BsonArray;
+import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+
+/**
+ * The work of {@code movePrimary}. Each collection that is not sharded is tracked for the time of its move, as one chunk of
+ * {@code {_id: 1}} that is never split, and moved by the mover; then the database changes its primary and they are tracked no more, in
+ * one change of the catalog. Interrupted, it leaves everything readable and writable. Those that {@code moveCollection} has put on a
+ * third shard stay there. Unique indexes cannot be made on a collection while it moves.
+ */
+public final class PrimaryMoves implements Jobs {
+    /** Rounds of looking for collections that were made while others moved. */
+    private static final int ROUNDS_MAX = 10;
+    /** Within which a shard answers one command. None of them waits for documents to be copied. */
+    private static final long CALL_MILLIS = 60_000;
+    /** The same for what clients wait for that make collections: routers ask again for five seconds. */
+    private static final long CLOSE_MILLIS = 2_000;
+
+    private final ConfigServices services;
+    private final ChunkMigrations moves;
+    private final Supplier<Operation> operations;
+
+    /** @param operations lives as long as this process leads the config servers */
+    public PrimaryMoves(ConfigServices services, ChunkMigrations moves, Supplier<Operation> operations) {
+        this.services = services;
+        this.moves = moves;
+        this.operations = operations;
+    }
+
+    @Override
+    public void movePrimary(String database, ShardId asked, ShardId to, boolean onlyFromThere) {
+        Operation operation = operations.get();
+        ShardId now = primary(database);
+        // Another move may have ended while this one waited for it.
+        ShardId from = now.equals(to) ? asked : now;
+        if (from.equals(to) || onlyFromThere && !from.equals(asked)) {
+            return;
+        }
+        // Whoever led the config servers before may have closed it.
+        services.changes().close(database, false);
+        for (int round = 0; round < ROUNDS_MAX; round++) {
+            if (primary(database).equals(to)) {
+                // An interrupted one may have left empty copies, or a change that was given up an empty collection:
+                // none of them was
+                // made since, and clients may have one of the name on the new primary.
+                dropEmptied(from, untracked(database, from, operation), operation);
+            }
+            Map<Namespace, UUID> moved = moveAll(database, from, to, operation);
+            Map<Namespace, UUID> views = copyViews(database, from, to, operation);
+            if (!commit(database, from, to, moved, views, operation)) {
+                continue;
+            }
+            settle(from, to, moved, operation);
+            dropEmptied(from, views, operation);
+            boolean more = !untracked(database, from, operation).isEmpty()
+                    || !views(database, from, operation).isEmpty();
+            if (!more) {
+                return;
+            }
+        }
+        throw CONFLICTING_OPERATION_IN_PROGRESS.because(
+                "movePrimary cannot finish: collections in '%s' are created faster than they are moved. Retry later.",
+                database);
+    }
+
+    /**
+     * Gives the database its new primary, if everything has been moved: what a client made on the old one after that would be seen
+     * by nobody, and another of its name would be made on the new one.
+     *
+     * @return false if something was made meanwhile, which must be moved first
+     */
+    private boolean commit(
+            String database,
+            ShardId from,
+            ShardId to,
+            Map<Namespace, UUID> moved,
+            Map<Namespace, UUID> views,
+            Operation operation) {
+        BsonDocument forget = new BsonDocument("_shardsvrLeaveDatabase", new BsonString(database));
+        BsonDocument leave = forget.clone().append("version", row(database).version());
+        boolean done = false;
+        // First here, where whoever leads the old primary asks, and then there, where it is known already.
+        services.changes().close(database, true);
+        try {
+            BsonDocument unusedClosed =
+                    services.shards().call(from, leave, operation.deadline().atMost(CLOSE_MILLIS));
+            Map<Namespace, UUID> viewsNow = new TreeMap<>();
+            views(database, from, operation).forEach(view -> put(viewsNow, view));
+            if (untracked(database, from, operation).isEmpty() && viewsNow.equals(views)) {
+                DatabaseRow unusedNow = services.changes().movePrimary(database, to, moved);
+                done = true;
+            }
+        } finally {
+            if (!done) {
+                services.changes().close(database, false);
+            }
+            BsonDocument unusedOpened = call(from, forget, operation);
+        }
+        return done;
+    }
+
+    private ShardId primary(String database) {
+        return row(database).primary();
+    }
+
+    private DatabaseRow row(String database) {
+        return services.catalog()
+                .database(database)
+                .orElseThrow(
+                        () -> NAMESPACE_NOT_FOUND.because("Database '%s' was dropped during the operation", database));
+    }
+
+    /** The untracked collections of a database on a shard. */
+    private Map<Namespace, UUID> untracked(String database, ShardId shard, Operation operation) {
+        BsonDocument reply = call(shard, MoveCollectionCommands.untracked(services, database), operation);
+        Map<Namespace, UUID> found = new TreeMap<>();
+        reply.getArray("collections").forEach(each -> put(found, each.asDocument()));
+        return found;
+    }
+
+    private static void put(Map<Namespace, UUID> all, BsonDocument row) {
+        all.put(
+                Namespace.parse(row.getString("ns").getValue()),
+                row.getBinary("uuid").asUuid());
+    }
+
+    private List<BsonDocument> views(String database, ShardId shard, Operation operation) {
+        BsonDocument reply = call(shard, MoveCollectionCommands.untracked(services, database), operation);
+        return reply.getArray("views").stream().map(BsonValue::asDocument).toList();
+    }
+
+    /** Views have no documents: they are made anew, and dropped where they were when the database has moved. */
+    private Map<Namespace, UUID> copyViews(String database, ShardId from, ShardId to, Operation operation) {
+        Map<Namespace, UUID> copied = new TreeMap<>();
+        for (BsonDocument view : views(database, from, operation)) {
+            BsonDocument unused = call(
+                    to,
+                    new BsonDocument("_shardsvrCreateCollection", view.get("ns"))
+                            .append("uuid", view.get("uuid"))
+                            .append("options", view.get("options"))
+                            .append("indexes", new BsonArray()),
+                    operation);
+            put(copied, view);
+        }
+        return copied;
+    }
+
+    /** @return collections that are on the new primary by now, and need not be tracked there */
+    private Map<Namespace, UUID> moveAll(String database, ShardId from, ShardId to, Operation operation) {
+        for (Namespace namespace : untracked(database, from, operation).keySet()) {
+            track(namespace, from, operation);
+        }
+        Map<Namespace, UUID> moved = new TreeMap<>();
+        for (CollectionRow collection : services.catalog().collections(Optional.of(database))) {
+            Optional<ShardId> owner = services.catalog()
+                    .table(collection.namespace())
+                    .filter(_ -> collection.isUnsplittable())
+                    .map(table -> table.shards().iterator().next());
+            if (owner.equals(Optional.of(from))) {
+                moves.moveWhenFree(
+                        collection.namespace(),
+                        MoveCollectionCommands.ID.lowestBound(),
+                        MoveCollectionCommands.ID.highestBound(),
+                        to,
+                        true,
+                        operation);
+                moved.put(collection.namespace(), collection.uuid());
+            } else if (owner.equals(Optional.of(to))) {
+                moved.put(collection.namespace(), collection.uuid());
+            }
+        }
+        return moved;
+    }
+
+    private void track(Namespace namespace, ShardId from, Operation operation) {
+        try {
+            MoveCollectionCommands.track(services, namespace, from, operation);
+        } catch (CommandException failed) {
+            boolean changed = failed.code() == NAMESPACE_NOT_FOUND
+                    || services.catalog().collection(namespace).isPresent();
+            if (!changed) {
+                throw failed;
+            }
+            // Dropped meanwhile, or sharded: then it stays where its chunks are.
+            operation.checkAlive();
+        }
+    }
+
+    /** Both shards learn that the collections are tracked no more, and the old primary drops what it has of them. */
+    private void settle(ShardId from, ShardId to, Map<Namespace, UUID> moved, Operation operation) {
+        for (Namespace namespace : moved.keySet()) {
+            BsonDocument unusedRefreshed = call(
+                    to,
+                    new BsonDocument("_shardsvrRefreshPlacement", new BsonString(namespace.toString()))
+                            .append("release", BsonBoolean.TRUE),
+                    operation);
+        }
+        dropEmptied(from, moved, operation);
+    }
+
+    /** Bounded: what a shard does not do in time is asked for again with the whole move, which is done in steps that may be repeated. */
+    private BsonDocument call(ShardId shard, BsonDocument command, Operation operation) {
+        return services.shards().call(shard, command, operation.deadline().atMost(CALL_MILLIS));
+    }
+
+    /** @param emptied by name and UUID: others may have been made under these names since */
+    private void dropEmptied(ShardId shard, Map<Namespace, UUID> emptied, Operation operation) {
+        emptied.forEach((namespace, uuid) -> {
+            BsonDocument unused = call(
+                    shard,
+                    new BsonDocument("_shardsvrDropEmptied", new BsonString(namespace.toString()))
+                            .append("uuid", new BsonBinary(uuid)),
+                    operation);
+        });
+    }
+}

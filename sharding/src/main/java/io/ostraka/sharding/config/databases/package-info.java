@@ -1,0 +1,2 @@
+/** Changing the primary shard of a database. */
+package io.ostraka.sharding.config.databases;

@@ -1,0 +1,249 @@
+package io.ostraka.sharding.config.resharding;
+
+import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW;
+import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
+import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
+
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.RoutingTable;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.sharding.balancer.ClusterState;
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.DatabaseRow;
+import io.ostraka.sharding.catalog.ReshardPlan.Purpose;
+import io.ostraka.sharding.command.InternalCommand;
+import io.ostraka.sharding.config.chunks.ChunkMigrations;
+import io.ostraka.sharding.config.services.CollectionLookup;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.ddl.ShardCollection;
+import io.ostraka.sharding.ddl.UntrackCollection;
+import io.ostraka.wire.command.Command;
+import io.ostraka.wire.command.Needs;
+import io.ostraka.wire.command.Operation;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+
+/**
+ * Whole collections on the move.
+ *
+ * <pre>
+ * { moveCollection: "db.coll", toShard: shard }     →  { }   for one that is not sharded
+ * { unshardCollection: "db.coll", toShard: shard? } →  { }   without a shard, to the one that holds the least
+ * { untrackUnshardedCollection: "db.coll" }         →  { }   for one that is back on its database's primary
+ * { abortMoveCollection: "db.coll" }                →  { }   when it is over; who asked for the move is told 341
+ * { abortUnshardCollection: "db.coll" }             →  { }
+ * </pre>
+ *
+ * Both copy the collection as a resharding does, and leave one that clients see as not sharded, on one shard, tracked as one
+ * chunk of {@code {_id: 1}} that is never split. It is read and written meanwhile.
+ */
+public final class MoveCollectionCommands {
+    public static final ShardKey ID = ShardKey.parse(new BsonDocument("_id", new BsonInt32(1)));
+
+    private final ConfigServices services;
+    private final ChunkMigrations moves;
+    private final ReshardingOperations copies;
+
+    public MoveCollectionCommands(ConfigServices services, ChunkMigrations moves) {
+        this.services = services;
+        this.moves = moves;
+        this.copies = new ReshardingOperations(services);
+    }
+
+    private record Request(Namespace namespace, Optional<ShardId> to) {}
+
+    public List<Command<?>> all() {
+        return List.of(
+                InternalCommand.of(
+                        "moveCollection",
+                        Needs.Kind.WRITE,
+                        fields -> new Request(
+                                Namespace.parse(fields.ownString()),
+                                Optional.of(new ShardId(fields.requiredString("toShard")))),
+                        this::move),
+                InternalCommand.of(
+                        "unshardCollection",
+                        Needs.Kind.WRITE,
+                        fields -> new Request(
+                                Namespace.parse(fields.ownString()),
+                                fields.string("toShard").map(ShardId::new)),
+                        this::unshard),
+                InternalCommand.of(
+                        "untrackUnshardedCollection",
+                        Needs.Kind.WRITE,
+                        fields -> Namespace.parse(fields.ownString()),
+                        this::untrack),
+                abort("abortMoveCollection", Purpose.MOVE),
+                abort("abortUnshardCollection", Purpose.UNSHARD));
+    }
+
+    private Command<?> abort(String name, Purpose purpose) {
+        return InternalCommand.of(
+                name, Needs.Kind.WRITE, fields -> Namespace.parse(fields.ownString()), (namespace, operation) -> {
+                    copies.abort(namespace, purpose, operation);
+                    return new BsonDocument();
+                });
+    }
+
+    private static void check(Namespace namespace) {
+        if (namespace.isSystem() || List.of("admin", "config", "local").contains(namespace.database())) {
+            throw ILLEGAL_OPERATION.because("'%s' cannot be moved", namespace);
+        }
+    }
+
+    private BsonDocument move(Request request, Operation operation) {
+        check(request.namespace);
+        ShardId to = services.catalog().shard(request.to.orElseThrow()).id();
+        BsonDocument body = body(Purpose.MOVE, Optional.of(to));
+        Optional<BsonDocument> ended = copies.joined(request.namespace, body, operation);
+        if (ended.isPresent()) {
+            return ended.get();
+        }
+        CollectionRow row = tracked(request.namespace, operation);
+        boolean isThere = services.catalog()
+                .table(request.namespace)
+                .filter(table -> table.shards().equals(Set.of(to)))
+                .isPresent();
+        return isThere
+                ? new BsonDocument()
+                : copies.run(
+                        row,
+                        ReshardingOperations.Form.whole(
+                                row.key(), services.catalog().taker(to).id(), Purpose.MOVE),
+                        body,
+                        operation);
+    }
+
+    /** One that is not tracked, or not there at all, is left as it is. */
+    private BsonDocument untrack(Namespace namespace, Operation operation) {
+        check(namespace);
+        Optional<CollectionRow> row = services.catalog().collection(namespace);
+        Optional<ShardId> primary =
+                services.catalog().database(namespace.database()).map(DatabaseRow::primary);
+        if (row.isEmpty() || primary.isEmpty()) {
+            return new BsonDocument();
+        }
+        if (!row.get().isUnsplittable()) {
+            throw ILLEGAL_OPERATION.because("'%s' is sharded; run unshardCollection first", namespace);
+        }
+        Set<ShardId> shards =
+                services.catalog().table(namespace).map(RoutingTable::shards).orElse(Set.of());
+        if (!shards.equals(Set.of(primary.get()))) {
+            throw OPERATION_FAILED.because(
+                    "'%s' is not on its database's primary shard '%s'; move it there with moveCollection first",
+                    namespace, primary.get());
+        }
+        return services.driver()
+                .run(new UntrackCollection(namespace, row.get().uuid(), primary.get()), operation.deadline());
+    }
+
+    private CollectionRow tracked(Namespace namespace, Operation operation) {
+        Optional<CollectionRow> row = services.catalog().collection(namespace);
+        if (row.isPresent() && !row.get().isUnsplittable()) {
+            throw NAMESPACE_NOT_FOUND.because(
+                    "Cannot run moveCollection on sharded collection '%s'. Use moveChunk or unshardCollection.",
+                    namespace);
+        }
+        if (row.isPresent()) {
+            return row.get();
+        }
+        DatabaseRow database = services.catalog()
+                .database(namespace.database())
+                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist", namespace));
+        track(services, namespace, database.primary(), operation);
+        return services.catalog()
+                .collection(namespace)
+                .orElseThrow(() ->
+                        NAMESPACE_NOT_FOUND.because("Collection '%s' was dropped during the operation", namespace));
+    }
+
+    /** Begins to track a collection that exists on a shard as one that is never split. */
+    public static void track(ConfigServices services, Namespace namespace, ShardId shard, Operation operation) {
+        BsonDocument there =
+                services.shards().call(shard, untracked(services, namespace.database()), operation.deadline());
+        if (names(there, "views", namespace)) {
+            throw COMMAND_NOT_SUPPORTED_ON_VIEW.because(
+                    "Cannot move view '%s'. Views move with their database; use movePrimary.", namespace);
+        }
+        if (!names(there, "collections", namespace)) {
+            throw NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist", namespace);
+        }
+        ShardCollection coordinator = new ShardCollection(new ShardCollection.Request(
+                namespace,
+                ID,
+                false,
+                false,
+                false,
+                true,
+                List.of(shard),
+                1,
+                List.of(),
+                false,
+                services.ids().objectId(),
+                services.store().tick(),
+                services.clock().wallMillis(),
+                true));
+        BsonDocument unused = services.driver().run(coordinator, operation.deadline());
+    }
+
+    /** Asks a shard for what it has of a database that the catalog does not know. */
+    public static BsonDocument untracked(ConfigServices services, String database) {
+        BsonArray tracked = new BsonArray();
+        services.catalog()
+                .collections(Optional.of(database))
+                .forEach(row -> tracked.add(new BsonString(row.namespace().toString())));
+        return new BsonDocument("_shardsvrUntracked", new BsonString(database)).append("tracked", tracked);
+    }
+
+    private static boolean names(BsonDocument there, String kind, Namespace namespace) {
+        return there.getArray(kind).stream()
+                .anyMatch(each -> new BsonString(namespace.toString())
+                        .equals(each.asDocument().get("ns")));
+    }
+
+    private BsonDocument unshard(Request request, Operation operation) {
+        check(request.namespace);
+        Optional<ShardId> to = request.to.map(id -> services.catalog().shard(id).id());
+        BsonDocument body = body(Purpose.UNSHARD, to);
+        Optional<BsonDocument> ended = copies.joined(request.namespace, body, operation);
+        if (ended.isPresent()) {
+            return ended.get();
+        }
+        if (to.isEmpty()
+                && services.catalog().collection(request.namespace).isEmpty()
+                && CollectionLookup.isOnPrimary(services, request.namespace, operation)) {
+            return new BsonDocument();
+        }
+        CollectionRow row = CollectionLookup.sharded(services, request.namespace, operation);
+        ShardId taker = services.catalog().taker(to.orElseGet(this::least)).id();
+        return copies.run(row, ReshardingOperations.Form.whole(ID, taker, Purpose.UNSHARD), body, operation);
+    }
+
+    /** What was asked for, to know it again. */
+    private static BsonDocument body(Purpose purpose, Optional<ShardId> to) {
+        BsonDocument body = new BsonDocument("provenance", new BsonString(purpose.word()));
+        to.ifPresent(shard -> body.append("toShard", new BsonString(shard.name())));
+        return body;
+    }
+
+    /** The shard that holds the least of all sharded collections together. */
+    private ShardId least() {
+        ClusterState state = moves.gather();
+        return state.shards().stream()
+                .filter(shard -> !shard.draining())
+                .map(ClusterState.Shard::id)
+                .min(Comparator.comparingLong((ShardId id) -> state.collections().stream()
+                                .mapToLong(collection -> collection.bytes().getOrDefault(id, 0L))
+                                .sum())
+                        .thenComparing(Comparator.naturalOrder()))
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,161 @@
+package io.ostraka.sharding.config.resharding;
+
+import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
+
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.ReshardPlan;
+import io.ostraka.sharding.catalog.ReshardPlan.Purpose;
+import io.ostraka.sharding.command.InternalCommand;
+import io.ostraka.sharding.config.services.CollectionLookup;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.config.services.HashSelection;
+import io.ostraka.wire.command.Command;
+import io.ostraka.wire.command.Fields;
+import io.ostraka.wire.command.Needs;
+import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.CollectionUuid;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+
+/**
+ * Another shard key for a collection, while it is read and written.
+ *
+ * <pre>
+ * { reshardCollection: "db.coll", key: {}, unique: false?, numInitialChunks: n?, collation: {locale: "simple"}?,
+ *   zones: [{zone, min, max} ...]?, shardDistribution: [{shard, min?, max?} ...]?, forceRedistribution: b?,
+ *   reshardingUUID: uuid?, numSamplesPerChunk: n? }           →  { }   when it is done
+ * { commitReshardCollection: "db.coll" }                      →  { }
+ * { abortReshardCollection: "db.coll" }                       →  { }   when it is over
+ * { cleanupReshardCollection: "db.coll" }                     →  { }   see Copies
+ * { _configsvrReshardingIsOpen: "db.coll", plan: {} }         →  { open: b }
+ * </pre>
+ *
+ * Who asks again for what is under way waits for its end with those who asked first. The present key is what the
+ * collection has already, unless {@code forceRedistribution} says that its chunks are to be cut and given anew.
+ */
+public final class ReshardCommands {
+    private final ConfigServices services;
+    private final ReshardingOperations copies;
+
+    public ReshardCommands(ConfigServices services) {
+        this.services = services;
+        this.copies = new ReshardingOperations(services);
+    }
+
+    /** @param body as the client sent it, but for what has no bearing on the result: to know the request again */
+    private record Request(
+            Namespace namespace,
+            ReshardChunks.Wanted wanted,
+            boolean simpleCollation,
+            boolean force,
+            BsonDocument body) {}
+
+    public List<Command<?>> all() {
+        return List.of(
+                InternalCommand.of("reshardCollection", Needs.Kind.WRITE, ReshardCommands::request, this::reshard),
+                InternalCommand.of(
+                        "abortReshardCollection",
+                        Needs.Kind.WRITE,
+                        fields -> Namespace.parse(fields.ownString()),
+                        (namespace, operation) -> {
+                            copies.abort(namespace, Purpose.RESHARD, operation);
+                            return new BsonDocument();
+                        }),
+                InternalCommand.of(
+                        "commitReshardCollection",
+                        Needs.Kind.WRITE,
+                        fields -> Namespace.parse(fields.ownString()),
+                        (namespace, _) -> {
+                            copies.commit(namespace, Purpose.RESHARD);
+                            return new BsonDocument();
+                        }),
+                InternalCommand.of(
+                        "cleanupReshardCollection",
+                        Needs.Kind.WRITE,
+                        fields -> Namespace.parse(fields.ownString()),
+                        (namespace, _) -> {
+                            copies.cleanUp(namespace);
+                            return new BsonDocument();
+                        }),
+                InternalCommand.of(
+                        "_configsvrReshardingIsOpen",
+                        Needs.Kind.READ,
+                        fields -> ReshardPlan.of(fields.requiredDocument("plan").toBson()),
+                        (plan, _) -> new BsonDocument(
+                                "open",
+                                BsonBoolean.valueOf(services.reshardings().isOpen(plan)))));
+    }
+
+    private static Request request(Fields fields) {
+        Namespace namespace = Namespace.parse(fields.ownString());
+        if (fields.bool("unique", false)) {
+            throw BAD_VALUE.because("A resharded collection cannot have a unique shard key; omit unique");
+        }
+        Optional<BsonDocument> collation = fields.document("collation").map(found -> found.toBson());
+        if (collation.isPresent()
+                && !new BsonString("simple").equals(collation.get().get("locale"))) {
+            throw BAD_VALUE.because("The collation for reshardCollection must be {locale: 'simple'}");
+        }
+        CollectionUuid.parse(fields);
+        fields.value("reshardingUUID");
+        ShardKey key = ShardKey.parse(fields.requiredDocument("key"));
+        return new Request(
+                namespace,
+                ReshardChunks.Wanted.of(fields, key),
+                collation.isPresent(),
+                fields.bool("forceRedistribution", false),
+                asked(fields));
+    }
+
+    private static BsonDocument asked(Fields fields) {
+        BsonDocument asked = new BsonDocument();
+        for (String name : List.of(
+                "key",
+                "numInitialChunks",
+                "collation",
+                "zones",
+                "shardDistribution",
+                "forceRedistribution",
+                "reshardingUUID")) {
+            Optional<BsonValue> value = fields.value(name);
+            value.ifPresent(given -> asked.append(name, given));
+        }
+        return asked;
+    }
+
+    private BsonDocument reshard(Request request, Operation operation) {
+        Namespace namespace = request.namespace;
+        CollectionRow row = CollectionLookup.sharded(services, namespace, operation);
+        Optional<BsonDocument> ended = copies.joined(namespace, request.body, operation);
+        if (ended.isPresent()) {
+            return ended.get();
+        }
+        boolean sameKey = row.key().pattern().equals(request.wanted.key().pattern());
+        if (sameKey && !request.force) {
+            return new BsonDocument();
+        }
+        // The present key may have defaults, which another one does not take over.
+        ReshardChunks.Wanted wanted =
+                request.wanted.by(sameKey ? row.key() : HashSelection.forCopy(services, request.wanted.key()));
+        return reshard(row, wanted, request.simpleCollation, request.body, operation);
+    }
+
+    /** @param body what was asked for: who asks for the same again waits for the end */
+    public BsonDocument reshard(
+            CollectionRow row,
+            ReshardChunks.Wanted wanted,
+            boolean simpleCollation,
+            BsonDocument body,
+            Operation operation) {
+        ReshardChunks chunks = new ReshardChunks(services, row, wanted);
+        ReshardingOperations.Form form = new ReshardingOperations.Form(
+                wanted.key(), chunks.parts(operation), chunks.zoneRows(), simpleCollation, Purpose.RESHARD);
+        return copies.run(row, form, body, operation);
+    }
+}

@@ -1,0 +1,193 @@
+package io.ostraka.sharding.config.resharding;
+
+import static io.ostraka.core.error.ErrorCode.RESHARD_COLLECTION_COMMITTED;
+import static io.ostraka.core.error.ErrorCode.RESHARD_COLLECTION_IN_PROGRESS;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.placement.Generation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.ReshardPlan;
+import io.ostraka.sharding.catalog.ReshardPlan.Purpose;
+import io.ostraka.sharding.catalog.Reshardings;
+import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.ddl.Coordinator;
+import io.ostraka.sharding.ddl.ReshardCollection;
+import io.ostraka.wire.command.Operation;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.bson.BsonDocument;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies of whole collections that take their place: resharding, moving, unsharding. One of a collection at a time; who asks for
+ * the same again waits for its end.
+ */
+public final class ReshardingOperations {
+    private static final Logger LOG = LoggerFactory.getLogger(ReshardingOperations.class);
+
+    /**
+     * What a copy will be like.
+     *
+     * @param parts its first chunks
+     * @param zones the rows of {@code config.tags} it will have
+     * @param simpleCollation whether the client knows that the order of a shard key is that of bytes
+     */
+    record Form(
+            ShardKey key,
+            List<ReshardPlan.Part> parts,
+            List<BsonDocument> zones,
+            boolean simpleCollation,
+            Purpose purpose) {
+        /** One chunk on one shard, which is never split. */
+        static Form whole(ShardKey key, ShardId shard, Purpose purpose) {
+            return new Form(
+                    key,
+                    List.of(new ReshardPlan.Part(key.lowestBound(), key.highestBound(), shard)),
+                    List.of(),
+                    true,
+                    purpose);
+        }
+    }
+
+    private final ConfigServices services;
+
+    public ReshardingOperations(ConfigServices services) {
+        this.services = services;
+    }
+
+    private static BsonDocument id(Namespace namespace) {
+        return Coordinator.id(ReshardCollection.TYPE, namespace.toString());
+    }
+
+    /**
+     * Waits for a copy that was begun by the same request; empty if none is under way.
+     *
+     * @param body what was asked for
+     * @throws CommandException 338 if another one is
+     */
+    public Optional<BsonDocument> joined(Namespace namespace, BsonDocument body, Operation operation) {
+        Optional<BsonDocument> running = services.driver().running(id(namespace));
+        if (running.isEmpty()) {
+            return Optional.empty();
+        }
+        if (!running.get().equals(body)) {
+            throw RESHARD_COLLECTION_IN_PROGRESS.because(
+                    "'%s' is already being resharded or moved with different options. Wait for that to "
+                            + "finish, or run sh.abortReshardCollection, sh.abortMoveCollection or "
+                            + "sh.abortUnshardCollection.",
+                    namespace);
+        }
+        return Optional.of(services.driver().join(id(namespace), operation.deadline()));
+    }
+
+    /**
+     * Copies a collection and puts the copy in its place.
+     *
+     * @param body what was asked for: who asks for the same again waits for the end
+     */
+    public BsonDocument run(CollectionRow row, Form form, BsonDocument body, Operation operation) {
+        services.awaitShape(row.namespace(), operation);
+        ReshardPlan plan = new ReshardPlan(
+                services.ids().uuid(),
+                row.namespace(),
+                row.uuid(),
+                row.generation(),
+                form.key,
+                services.ids().uuid(),
+                new Generation(services.ids().objectId(), services.store().tick()),
+                form.parts,
+                form.zones,
+                form.simpleCollation,
+                services.clock().wallMillis(),
+                form.purpose);
+        List<ShardId> shards =
+                services.catalog().shards().stream().map(ShardRow::id).toList();
+        return services.driver().run(new ReshardCollection(body, plan, shards), operation.deadline());
+    }
+
+    /** Lets it come to its end as soon as it can, which it does anyway. @throws CommandException 339, 340 */
+    void commit(Namespace namespace, Purpose purpose) {
+        ask(namespace, purpose, Reshardings.Ask.COMMIT);
+    }
+
+    /** Ends it, and waits until nothing is left of it. @throws CommandException 339 if none runs; 340 if it is too late */
+    void abort(Namespace namespace, Purpose purpose, Operation operation) {
+        ask(namespace, purpose, Reshardings.Ask.ABORT);
+        try {
+            BsonDocument unused = services.driver().join(id(namespace), operation.deadline());
+        } catch (CommandException ended) {
+            if (ended.code() == ErrorCode.MAX_TIME_MS_EXPIRED) {
+                throw ended;
+            }
+            return;
+        }
+        throw RESHARD_COLLECTION_COMMITTED.because("The %s of '%s' was already committed", purpose.word(), namespace);
+    }
+
+    private void ask(Namespace namespace, Purpose purpose, Reshardings.Ask ask) {
+        try {
+            services.reshardings().ask(namespace, Set.of(purpose), ask);
+        } catch (CommandException none) {
+            boolean marked = services.catalog()
+                    .collection(namespace)
+                    .filter(Reshardings::isMarked)
+                    .isPresent();
+            if (marked || services.driver().running(id(namespace)).isEmpty()) {
+                throw none;
+            }
+            throw RESHARD_COLLECTION_COMMITTED.because(
+                    "The %s of '%s' is already finishing", purpose.word(), namespace);
+        }
+    }
+
+    /**
+     * Takes away a mark that nothing stands behind, as a restored catalog may have: a copy that runs is never without its
+     * coordinator, which leaves nothing behind.
+     *
+     * @throws CommandException 338 if one runs
+     */
+    void cleanUp(Namespace namespace) {
+        if (services.driver().running(id(namespace)).isPresent()) {
+            throw RESHARD_COLLECTION_IN_PROGRESS.because(
+                    "Cannot clean up '%s' while it is being resharded. Run sh.abortReshardCollection, which "
+                            + "also cleans up.",
+                    namespace);
+        }
+        services.reshardings().unmark(namespace);
+    }
+
+    /**
+     * Before a collection is dropped or renamed: no copy of it runs any more, and no index of it is being built. What cannot be
+     * aborted is waited for.
+     */
+    public void endBefore(Namespace namespace, Operation operation) {
+        boolean unusedBuild = services.driver().abortBuild(namespace, Optional.empty(), operation.deadline());
+        while (services.driver().running(id(namespace)).isPresent()) {
+            try {
+                services.reshardings().ask(namespace, EnumSet.allOf(Purpose.class), Reshardings.Ask.ABORT);
+            } catch (CommandException committed) {
+                LOG.debug("{}", committed.getMessage());
+            }
+            try {
+                BsonDocument unused = services.driver().join(id(namespace), operation.deadline());
+            } catch (CommandException ended) {
+                operation.checkAlive();
+                LogEvent.log(
+                        LOG.atInfo(),
+                        20_000_045,
+                        "Resharding or moving {namespace} stopped: {reason}",
+                        namespace,
+                        ended.getMessage());
+            }
+        }
+    }
+}

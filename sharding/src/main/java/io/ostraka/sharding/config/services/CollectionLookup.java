@@ -1,0 +1,80 @@
+package io.ostraka.sharding.config.services;
+
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
+
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.CollectionUuid;
+import java.util.Optional;
+import java.util.UUID;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+
+/** Which collections there are, sharded or not. */
+public final class CollectionLookup {
+    private CollectionLookup() {}
+
+    /** @throws io.ostraka.core.error.CommandException 118 if the collection is not sharded; 26 if there is none */
+    public static CollectionRow sharded(ConfigServices services, Namespace namespace, Operation operation) {
+        checkUuid(services, namespace, CollectionUuid.of(operation), operation);
+        Optional<CollectionRow> row = services.catalog().collection(namespace);
+        if (row.isPresent() && !row.get().isUnsplittable()) {
+            return row.get();
+        }
+        if (row.isEmpty() && !isOnPrimary(services, namespace, operation)) {
+            throw NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist", namespace);
+        }
+        throw NAMESPACE_NOT_SHARDED.because(
+                "Collection '%s' is not sharded; shard it with sh.shardCollection(\"%s\", key)", namespace, namespace);
+    }
+
+    /** Whether a collection that is not tracked exists, or a view: such are on their database's primary. */
+    public static boolean isOnPrimary(ConfigServices services, Namespace namespace, Operation operation) {
+        return findOnPrimary(
+                        services,
+                        namespace.database(),
+                        new BsonDocument("name", new BsonString(namespace.collection())),
+                        operation)
+                .isPresent();
+    }
+
+    /** Enforces the {@code collectionUUID} option for a tracked or untracked collection. */
+    public static void checkUuid(
+            ConfigServices services, Namespace namespace, Optional<UUID> expected, Operation operation) {
+        if (expected.isEmpty()) {
+            return;
+        }
+        UUID uuid = expected.get();
+        Optional<Namespace> actual = services.catalog().collections(Optional.of(namespace.database())).stream()
+                .filter(row -> row.uuid().equals(uuid))
+                .map(CollectionRow::namespace)
+                .findFirst()
+                .or(() -> findOnPrimary(
+                                services,
+                                namespace.database(),
+                                new BsonDocument("info.uuid", new BsonBinary(uuid)),
+                                operation)
+                        .filter(found -> services.catalog().collection(found).isEmpty()));
+        if (!actual.equals(Optional.of(namespace))) {
+            throw CollectionUuid.mismatch(namespace, uuid, actual);
+        }
+    }
+
+    private static Optional<Namespace> findOnPrimary(
+            ConfigServices services, String database, BsonDocument filter, Operation operation) {
+        BsonDocument list = new BsonDocument("listCollections", new BsonInt32(1))
+                .append("filter", filter)
+                .append("$db", new BsonString(database));
+        return services.catalog()
+                .database(database)
+                .map(row -> services.shards().call(row.primary(), list, operation.deadline()))
+                .flatMap(reply -> reply.getDocument("cursor").getArray("firstBatch").stream()
+                        .findFirst())
+                .map(found -> new Namespace(
+                        database, found.asDocument().getString("name").getValue()));
+    }
+}

@@ -1,0 +1,58 @@
+package io.ostraka.sharding.config.services;
+
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Ids;
+import io.ostraka.sharding.catalog.CatalogStore;
+import io.ostraka.sharding.catalog.Changelog;
+import io.ostraka.sharding.catalog.ChunkSplits;
+import io.ostraka.sharding.catalog.ClusterCatalog;
+import io.ostraka.sharding.catalog.CollectionChanges;
+import io.ostraka.sharding.catalog.MovePlans;
+import io.ostraka.sharding.catalog.Reshardings;
+import io.ostraka.sharding.ddl.CoordinatorDriver;
+import io.ostraka.sharding.remote.ShardCaller;
+import io.ostraka.wire.command.Deadline;
+import io.ostraka.wire.command.Operation;
+import java.util.List;
+import org.bson.BsonDocument;
+
+/**
+ * The parts of a config server that its commands work with.
+ *
+ * @param direct runs a command on a server that is no shard yet: address, command, deadline, for {@code addShard}
+ */
+public record ConfigServices(
+        CatalogStore store,
+        ClusterCatalog catalog,
+        CollectionChanges changes,
+        Reshardings reshardings,
+        ChunkSplits splits,
+        MovePlans plans,
+        Changelog changelog,
+        ShardingSettings settings,
+        CoordinatorDriver driver,
+        MigrationRunner moves,
+        ShardCaller shards,
+        Direct direct,
+        Clock clock,
+        Ids ids) {
+    /** How long a move or a copy of a collection waits for a change of its indexes or options; after it, it is refused. */
+    private static final long SHAPE_MILLIS = 10_000;
+
+    /** Waits for a change of a collection's indexes or options, during which its chunks stay where they are. */
+    public void awaitShape(Namespace namespace, Operation operation) {
+        driver.awaitShape(namespace, operation.deadline().atMost(SHAPE_MILLIS));
+    }
+
+    /** Notes an act in {@code config.changelog} that changes no row with it. */
+    public void log(String what, String namespace, BsonDocument details) {
+        store.commit(List.of(changelog.change(what, namespace, details)));
+    }
+
+    /** Speaks to a process by its address. */
+    public interface Direct {
+        /** @throws io.ostraka.core.error.CommandException what it replied, or 6 if it cannot be reached */
+        BsonDocument call(String address, String database, BsonDocument command, Deadline deadline);
+    }
+}

@@ -1,0 +1,49 @@
+package io.ostraka.sharding.config.services;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.key.HashVersion;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.wire.command.Operation;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+
+/** Chooses the hash function of a new shard key. */
+@NullMarked
+public final class HashSelection {
+    private HashSelection() {}
+
+    /** For a collection that will be copied, whose indexes are therefore built again. */
+    public static ShardKey forCopy(ConfigServices services, ShardKey key) {
+        return key.withHashVersion(HashVersion.forFormat(services.store().formatVersion()));
+    }
+
+    /** For a collection that stays on its shard: the key must agree with the hashed indexes there. */
+    public static ShardKey inPlace(
+            ConfigServices services, Namespace namespace, ShardKey key, ShardId owner, Operation operation) {
+        if (!key.hasHashed()) {
+            return key;
+        }
+        try {
+            BsonDocument reply = services.shards()
+                    .call(
+                            owner,
+                            new BsonDocument("_shardsvrHashVersion", new BsonString(namespace.toString())),
+                            operation.deadline());
+            if (HashVersion.read(reply).compareTo(forCopy(services, key).hashVersion()) > 0) {
+                throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
+                        "Cannot shard '%s' by %s: its hashed index uses a newer data format than the cluster. Finish the upgrade with setFeatureCompatibilityVersion.",
+                        namespace, key);
+            }
+            return reply.containsKey("inUse") ? key.withHashVersion(HashVersion.read(reply)) : forCopy(services, key);
+        } catch (CommandException e) {
+            if (e.code() != ErrorCode.COMMAND_NOT_FOUND) {
+                throw e;
+            }
+            return key.withHashVersion(HashVersion.V1);
+        }
+    }
+}

@@ -1,0 +1,200 @@
+package io.ostraka.sharding.config.services;
+
+import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.time.Clock;
+import io.ostraka.sharding.catalog.ClusterCatalog;
+import io.ostraka.sharding.catalog.MovePlan;
+import io.ostraka.sharding.catalog.MovePlan.Decision;
+import io.ostraka.sharding.catalog.MovePlans;
+import io.ostraka.sharding.remote.ShardCaller;
+import io.ostraka.wire.command.Deadline;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sees to it that every plan of the mover ends: asks its donor to carry it out, again and again while the donor is
+ * away, until the plan is decided and both sides have nothing more to do for it. One virtual thread a plan.
+ */
+public final class MigrationRunner implements AutoCloseable {
+    /** How a plan ended. */
+    public record Outcome(Decision decision, String reason) {}
+
+    /** How long one attempt may take, and the pause before the next. */
+    public record Limits(long attemptMillis, long pauseMillis) {
+        public static final Limits DEFAULT = new Limits(3_600_000, 200);
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(MigrationRunner.class);
+
+    private final ClusterCatalog catalog;
+    private final MovePlans plans;
+    private final ShardCaller shards;
+    private final Clock clock;
+    private final Limits limits;
+    private final Executor threads;
+    private final Map<UUID, CompletableFuture<Outcome>> running = new ConcurrentHashMap<>();
+    private final Map<ShardId, String> waits = new ConcurrentHashMap<>();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+    /** @param threads makes a virtual thread a task, or throws a {@link CommandException} when this process leads no more */
+    public MigrationRunner(
+            ClusterCatalog catalog, MovePlans plans, ShardCaller shards, Clock clock, Limits limits, Executor threads) {
+        this.catalog = catalog;
+        this.plans = plans;
+        this.shards = shards;
+        this.clock = clock;
+        this.limits = limits;
+        this.threads = threads;
+    }
+
+    /** Carries out a plan; a plan that is being carried out already is joined. */
+    public CompletableFuture<Outcome> run(MovePlan plan) {
+        CompletableFuture<Outcome> mine = new CompletableFuture<>();
+        CompletableFuture<Outcome> other = running.putIfAbsent(plan.id(), mine);
+        if (other != null) {
+            return other;
+        }
+        try {
+            threads.execute(() -> carryOut(plan, mine));
+        } catch (CommandException over) {
+            mine.completeExceptionally(over);
+            running.remove(plan.id(), mine);
+        }
+        return mine;
+    }
+
+    private void carryOut(MovePlan plan, CompletableFuture<Outcome> outcome) {
+        try {
+            outcome.complete(drive(plan));
+        } catch (RuntimeException e) {
+            outcome.completeExceptionally(e);
+        } finally {
+            running.remove(plan.id(), outcome);
+        }
+    }
+
+    /** Goes on with the plans another leader left. */
+    public void resume() {
+        for (MovePlan plan : plans.all()) {
+            LogEvent.log(
+                    LOG.atInfo(),
+                    20_000_047,
+                    "Resuming migration {operationId} of {namespace}",
+                    plan.id(),
+                    plan.namespace());
+            CompletableFuture<Outcome> ignored = run(plan);
+        }
+    }
+
+    /** Plans being carried out. */
+    public int running() {
+        return running.size();
+    }
+
+    /** Why the move away from a shard does not go on at the moment, if it does not. */
+    public Optional<String> waitsFor(ShardId from) {
+        return Optional.ofNullable(waits.get(from));
+    }
+
+    private Outcome drive(MovePlan plan) {
+        Outcome outcome = null;
+        while (outcome == null) {
+            try {
+                outcome = attempt(plan);
+                waits.remove(plan.from());
+            } catch (CommandException e) {
+                waits.put(plan.from(), e.getMessage());
+                LogEvent.log(
+                        LOG.atInfo(),
+                        20_000_046,
+                        "Migration {operationId} of {namespace} is waiting: {reason}",
+                        plan.id(),
+                        plan.namespace(),
+                        e.getMessage());
+                pause();
+            }
+        }
+        return outcome;
+    }
+
+    private Outcome attempt(MovePlan plan) {
+        if (plans.get(plan.id()).isEmpty()) {
+            // Somebody who joined late asks for a plan that has ended: its donor must not begin it anew.
+            return new Outcome(Decision.ABORTED, "the migration had already finished");
+        }
+        BsonDocument command = new BsonDocument(
+                        "_shardsvrMoveRange", new BsonString(plan.namespace().toString()))
+                .append("plan", plan.toBson())
+                .append("toHosts", hosts(plan));
+        String reason = "";
+        BsonDocument details = new BsonDocument();
+        try {
+            BsonDocument reply = shards.call(plan.from(), command, Deadline.in(clock, limits.attemptMillis));
+            reason = reply.getString("reason", new BsonString("")).getValue();
+            details.putAll(reply.getDocument("steps", new BsonDocument()));
+        } catch (CommandException e) {
+            if (e.code().kind() != ErrorCode.Kind.USER) {
+                throw e;
+            }
+            // The donor cannot: unless the plan was decided already, it ends here.
+            reason = e.getMessage();
+            plans.settle(plan.id(), reason);
+        }
+        Decision decision = plans.settle(plan.id(), "the donor stopped without committing or aborting");
+        if (decision == Decision.ABORTED) {
+            shards.call(
+                    plan.to(),
+                    new BsonDocument(
+                                    "_shardsvrAbortReceive",
+                                    new BsonString(plan.namespace().toString()))
+                            .append("plan", plan.toBson()),
+                    Deadline.in(clock, limits.attemptMillis));
+        }
+        if (decision == Decision.ABORTED) {
+            reason = plans.reason(plan.id()).orElse(reason);
+            details.append("errmsg", new BsonString(reason));
+        }
+        plans.finish(plan.id(), details);
+        return new Outcome(decision, reason);
+    }
+
+    private BsonArray hosts(MovePlan plan) {
+        BsonArray hosts = new BsonArray();
+        catalog.shard(plan.to()).hosts().forEach(host -> hosts.add(new BsonString(host)));
+        return hosts;
+    }
+
+    private void pause() {
+        try {
+            if (clock.await(closed, TimeUnit.MILLISECONDS.toNanos(limits.pauseMillis))) {
+                throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
+                        "The config server primary stepped down. The new primary will resume the operation.");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
+                    "The operation was interrupted. The next config server primary will resume it.");
+        }
+    }
+
+    /** Stops carrying out plans; they stay stored. */
+    @Override
+    public void close() {
+        boolean unused = closed.complete(null);
+    }
+}

@@ -1,0 +1,2 @@
+/** Services and settings shared by the config server commands. */
+package io.ostraka.sharding.config.services;

@@ -1,0 +1,290 @@
+package io.ostraka.sharding.config.shards;
+
+import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
+import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
+import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.catalog.CatalogStore;
+import io.ostraka.sharding.catalog.ClusterCatalog;
+import io.ostraka.sharding.catalog.DatabaseRow;
+import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.storage.Stamp;
+import io.ostraka.wire.command.Command;
+import io.ostraka.wire.command.Fields;
+import io.ostraka.wire.command.Needs;
+import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.FeatureCompatibilityRequest;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+
+/**
+ * {@code addShard}: takes a replica set into the cluster.
+ *
+ * <pre>{ addShard: "set/host:port[,host:port]", name: shard? }  →  { shardAdded: shard }</pre>
+ *
+ * Members that were not named are found by asking one that was. The set must have been started as a shard
+ * ({@code --shardsvr}) and belong to no other cluster; its databases come along, unless another shard has one of the
+ * same name. Asking again changes nothing but the addresses, which follow the set.
+ */
+public final class AddShardCommand implements Command<AddShardCommand.Request> {
+    /** What changes of the list of shards hold; no database has such a name. */
+    private static final String SHARDS = "$shards";
+
+    record Request(String set, List<String> hosts, Optional<String> name) {}
+
+    private final ConfigServices services;
+    private final Supplier<BsonDocument> identity;
+
+    /** @param identity what a shard must know of the cluster: {@code {clusterId, configsvrConnectionString}} */
+    public AddShardCommand(ConfigServices services, Supplier<BsonDocument> identity) {
+        this.services = services;
+        this.identity = identity;
+    }
+
+    @Override
+    public String name() {
+        return "addShard";
+    }
+
+    @Override
+    public List<String> aliases() {
+        return List.of("addshard");
+    }
+
+    @Override
+    public Needs needs() {
+        return Needs.internal(Needs.Kind.WRITE);
+    }
+
+    @Override
+    public Request parse(Fields fields) {
+        if (fields.has("maxSize")) {
+            throw INVALID_OPTIONS.because("addShard no longer supports maxSize");
+        }
+        String target = fields.ownString();
+        int slash = target.indexOf('/');
+        List<String> hosts = Arrays.asList(target.substring(slash + 1).split(","));
+        for (String host : hosts) {
+            if (host.isEmpty() || host.indexOf(':') <= 0) {
+                throw ErrorCode.FAILED_TO_PARSE.because(
+                        "Invalid shard address '%s'; expected set/host:port,host:port", target);
+            }
+        }
+        return new Request(slash < 0 ? "" : target.substring(0, slash), hosts, fields.string("name"));
+    }
+
+    @Override
+    public RawDocument run(Request request, Operation operation) {
+        BsonDocument hello = hello(request, operation);
+        String set = hello.getString("setName", new BsonString("")).getValue();
+        if (hello.containsKey("msg") && hello.getString("msg").getValue().equals("isdbgrid")) {
+            throw ILLEGAL_OPERATION.because("%s is a router (mongos), not a shard", request.hosts.getFirst());
+        }
+        if (hello.containsKey("configsvr")) {
+            throw ILLEGAL_OPERATION.because("%s is a config server, not a shard", request.hosts.getFirst());
+        }
+        if (hello.containsKey("isreplicaset")) {
+            throw OPERATION_FAILED.because(
+                    "%s is not initialized. Connect to it and run rs.initiate(), then retry addShard.",
+                    request.hosts.getFirst());
+        }
+        if (set.isEmpty()) {
+            throw OPERATION_FAILED.because(
+                    "%s is not a replica set member; start it with --shardsvr --replSet NAME",
+                    request.hosts.getFirst());
+        }
+        if (!request.set.isEmpty() && !request.set.equals(set)) {
+            throw OPERATION_FAILED.because(
+                    "%s is a member of replica set '%s', not of '%s'", request.hosts.getFirst(), set, request.set);
+        }
+        List<String> hosts = new ArrayList<>();
+        for (BsonValue host : hello.getArray("hosts", new BsonArray())) {
+            hosts.add(host.asString().getValue());
+        }
+        for (String named : request.hosts) {
+            if (!hosts.contains(named) && !isOf(set, named, operation)) {
+                throw OPERATION_FAILED.because(
+                        "%s is not a member of replica set '%s'. Use the host names in its configuration: %s",
+                        named, set, String.join(", ", hosts));
+            }
+        }
+        ShardId id = new ShardId(request.name.orElse(set));
+        if (id.equals(ShardId.CONFIG)) {
+            throw ILLEGAL_OPERATION.because(
+                    "The shard name 'config' is reserved. To use the config servers as a shard, run "
+                            + "transitionFromDedicatedConfigServer.");
+        }
+        add(new Joining(id, set, hosts, primary(hello, hosts)), operation);
+        return RawDocument.of(new BsonDocument("shardAdded", new BsonString(id.name())));
+    }
+
+    /** Whether who answers there is of a set: members that have moved are known by their old addresses for a moment. */
+    private boolean isOf(String set, String host, Operation operation) {
+        BsonDocument hello = hello(new Request(set, List.of(host), Optional.empty()), operation);
+        return hello.getString("setName", new BsonString("")).getValue().equals(set);
+    }
+
+    private static String primary(BsonDocument hello, List<String> hosts) {
+        return hello.getString("primary", new BsonString(hosts.getFirst())).getValue();
+    }
+
+    /** Takes the config servers themselves into the cluster, as shard {@code config}. */
+    void addConfig(Operation operation) {
+        String connection =
+                identity.get().getString("configsvrConnectionString").getValue();
+        String set = connection.substring(0, connection.indexOf('/'));
+        List<String> hosts =
+                Arrays.asList(connection.substring(connection.indexOf('/') + 1).split(","));
+        BsonDocument hello = hello(new Request(set, hosts, Optional.empty()), operation);
+        add(new Joining(ShardId.CONFIG, set, hosts, primary(hello, hosts)), operation);
+    }
+
+    private BsonDocument hello(Request request, Operation operation) {
+        CommandException last = null;
+        for (String host : request.hosts) {
+            try {
+                return services.direct()
+                        .call(host, "admin", new BsonDocument("hello", new BsonInt32(1)), operation.deadline());
+            } catch (CommandException e) {
+                last = e;
+            }
+        }
+        throw OPERATION_FAILED.because(
+                "No member of %s can be reached: %s", request.hosts, last == null ? "none named" : last.getMessage());
+    }
+
+    /** @param primary who leads the set */
+    private record Joining(ShardId id, String set, List<String> hosts, String primary) {}
+
+    /** One at a time: two sets with a database of the same name must not both come in. */
+    private void add(Joining joining, Operation operation) {
+        Void unused = services.driver().whileStill(SHARDS, operation.deadline(), () -> {
+            for (ShardRow other : services.catalog().shards()) {
+                if (other.id().equals(joining.id) && !other.set().equals(joining.set)) {
+                    throw ILLEGAL_OPERATION.because(
+                            "Shard '%s' already exists with replica set '%s'", joining.id, other.set());
+                }
+                if (other.set().equals(joining.set) && !other.id().equals(joining.id)) {
+                    throw ILLEGAL_OPERATION.because(
+                            "Replica set '%s' was already added as shard '%s'", joining.set, other.id());
+                }
+            }
+            Optional<ShardRow> existing = services.catalog().shards().stream()
+                    .filter(row -> row.id().equals(joining.id))
+                    .findFirst();
+            if (existing.isPresent()) {
+                joined(joining, false, operation);
+                follow(existing.get(), joining.hosts);
+            } else {
+                List<String> databases = joined(joining, true, operation);
+                services.catalog().lockedDatabases(databases, () -> take(joining, databases, operation));
+            }
+            return null;
+        });
+    }
+
+    private void follow(ShardRow known, List<String> hosts) {
+        if (!known.hosts().equals(hosts)) {
+            services.store()
+                    .commit(List.of(new CatalogStore.Change.Put(
+                            ClusterCatalog.SHARDS, known.at(hosts).document())));
+        }
+    }
+
+    /**
+     * Makes the set a shard of this cluster.
+     *
+     * @param onlyAsk whether it is only asked if it can be one
+     * @return its databases
+     */
+    private List<String> joined(Joining joining, boolean onlyAsk, Operation operation) {
+        BsonDocument join = new BsonDocument("_shardsvrJoin", new BsonString(joining.id.name()))
+                .append("onlyAsk", BsonBoolean.valueOf(onlyAsk));
+        join.putAll(identity.get());
+        try {
+            return services
+                    .direct()
+                    .call(joining.primary, "admin", join, operation.deadline())
+                    .getArray("databases")
+                    .stream()
+                    .map(name -> name.asString().getValue())
+                    .toList();
+        } catch (CommandException refused) {
+            if (refused.code() == ErrorCode.COMMAND_NOT_FOUND) {
+                throw OPERATION_FAILED.because(
+                        "%s was not started as a shard; start the members of replica set '%s' with --shardsvr",
+                        joining.primary, joining.set);
+            }
+            throw refused;
+        }
+    }
+
+    private void take(Joining joining, List<String> databases, Operation operation) {
+        List<CatalogStore.Change> changes = new ArrayList<>();
+        for (String database : databases) {
+            services.catalog().databases().stream()
+                    .filter(row -> row.name().equalsIgnoreCase(database))
+                    .findFirst()
+                    .ifPresent(row -> {
+                        throw OPERATION_FAILED.because(
+                                "Cannot add replica set '%s': it has database '%s', and shard '%s' already has '%s'. Drop"
+                                        + " one of them first.",
+                                joining.set, database, row.primary(), row.name());
+                    });
+            DatabaseRow row = new DatabaseRow(
+                    database,
+                    joining.id,
+                    services.ids().uuid(),
+                    services.store().tick(),
+                    1);
+            changes.add(new CatalogStore.Change.Put(ClusterCatalog.DATABASES, row.toBson()));
+            changes.add(services.catalog().history().of(database, List.of(joining.id)));
+        }
+        upgradeFormat(joining, operation);
+        List<String> unused = joined(joining, false, operation);
+        ShardRow shard = ShardRow.create(
+                joining.id, joining.set, joining.hosts, services.store().tick());
+        changes.add(new CatalogStore.Change.Put(ClusterCatalog.SHARDS, shard.document()));
+        changes.add(services.changelog()
+                .change(
+                        "addShard",
+                        "",
+                        new BsonDocument("name", new BsonString(joining.id.name()))
+                                .append("host", new BsonString(shard.connectionString()))));
+        services.store().commit(changes);
+    }
+
+    /** A new shard must support the data format that the cluster has enabled. */
+    private void upgradeFormat(Joining joining, Operation operation) {
+        try {
+            if (services.store().formatVersion() > Stamp.FIRST_FORMAT) {
+                BsonDocument unused = services.direct()
+                        .call(
+                                joining.primary,
+                                "admin",
+                                new BsonDocument(FeatureCompatibilityRequest.INTERNAL_NAME, new BsonInt32(1)),
+                                operation.deadline());
+            }
+        } catch (CommandException e) {
+            throw e.code() == ErrorCode.COMMAND_NOT_FOUND
+                    ? ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
+                            "Cannot add shard '%s': it runs an older release than the cluster. Upgrade it first.",
+                            joining.set)
+                    : e;
+        }
+    }
+}

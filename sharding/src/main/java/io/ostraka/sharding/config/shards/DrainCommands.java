@@ -1,0 +1,164 @@
+package io.ostraka.sharding.config.shards;
+
+import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
+
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.command.InternalCommand;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.stats.TransitionCounters;
+import io.ostraka.wire.command.Command;
+import io.ostraka.wire.command.Fields;
+import io.ostraka.wire.command.Needs;
+import io.ostraka.wire.command.Operation;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+
+/**
+ * Taking shards out of the cluster, and the config servers' part as one of them.
+ *
+ * <pre>
+ * { removeShard: shard }   →  { msg, state: "started" | "ongoing" | "completed", shard, remaining?, note?, dbsToMove?, collectionsToMove? }
+ * { transitionToDedicatedConfigServer: 1 }  →  the same for shard "config", and "pendingDataCleanup" before it is completed
+ * { transitionFromDedicatedConfigServer: 1 }             →  { }   the config servers hold documents from now on, as shard "config"
+ * </pre>
+ *
+ * The first two are asked again and again until they are completed. The steps one by one, as later releases have them:
+ *
+ * <pre>
+ * { startShardDraining: shard }, { stopShardDraining: shard }, { commitShardRemoval: shard }  →  { }
+ * { shardDrainingStatus: shard | 1 }, { getTransitionToDedicatedConfigServerStatus: 1 }       →  { state, remaining, … }
+ * </pre>
+ */
+public final class DrainCommands {
+    private final ConfigServices services;
+    private final ShardDrainer draining;
+    private final AddShardCommand adding;
+    private final TransitionCounters transitions;
+
+    public DrainCommands(
+            ConfigServices services, ShardDrainer draining, AddShardCommand adding, TransitionCounters transitions) {
+        this.transitions = transitions;
+        this.services = services;
+        this.draining = draining;
+        this.adding = adding;
+    }
+
+    public List<Command<?>> all() {
+        return List.of(
+                InternalCommand.spelled(
+                        "removeShard",
+                        Needs.Kind.WRITE,
+                        fields -> new ShardId(fields.ownString()),
+                        (id, operation) -> remove(id, operation)),
+                InternalCommand.of(
+                        "transitionToDedicatedConfigServer",
+                        Needs.Kind.WRITE,
+                        _ -> ShardId.CONFIG,
+                        (id, operation) -> remove(id, operation)),
+                InternalCommand.of("transitionFromDedicatedConfigServer", Needs.Kind.WRITE, _ -> 1, this::becomeShard),
+                step("startShardDraining", (id, _) -> {
+                    boolean unused = draining.start(id);
+                }),
+                step("stopShardDraining", (id, _) -> draining.stop(id)),
+                step("commitShardRemoval", this::commit),
+                InternalCommand.of("shardDrainingStatus", Needs.Kind.READ, DrainCommands::named, this::status),
+                InternalCommand.of(
+                        "getTransitionToDedicatedConfigServerStatus",
+                        Needs.Kind.READ,
+                        _ -> Optional.of(ShardId.CONFIG),
+                        this::status));
+    }
+
+    private static Command<?> step(String name, BiConsumer<ShardId, Operation> rule) {
+        return InternalCommand.of(
+                name, Needs.Kind.WRITE, fields -> new ShardId(fields.ownString()), (id, operation) -> {
+                    rule.accept(id, operation);
+                    return new BsonDocument();
+                });
+    }
+
+    private static Optional<ShardId> named(Fields fields) {
+        return fields.own().isNumber() ? Optional.empty() : Optional.of(new ShardId(fields.ownString()));
+    }
+
+    private BsonDocument becomeShard(int one, Operation operation) {
+        boolean isShard = services.catalog().shards().stream()
+                .anyMatch(shard -> shard.id().equals(ShardId.CONFIG));
+        if (isShard) {
+            draining.stop(ShardId.CONFIG);
+        } else {
+            adding.addConfig(operation);
+            transitions.joined();
+        }
+        return new BsonDocument();
+    }
+
+    private BsonDocument remove(ShardId id, Operation operation) {
+        if (draining.start(id)) {
+            if (id.equals(ShardId.CONFIG)) {
+                transitions.leaves();
+            }
+            return told("draining started successfully", "started", id)
+                    .append("note", new BsonString("run the command again to check progress" + draining.obstacle(id)))
+                    .append("dbsToMove", ShardDrainer.names(draining.databases(id)));
+        }
+        ShardDrainer.Left left = draining.left(id, operation);
+        if (left.isNothing()) {
+            draining.complete(id, operation);
+            if (id.equals(ShardId.CONFIG)) {
+                transitions.left();
+            }
+            return told("removeshard completed successfully", "completed", id);
+        }
+        if (id.equals(ShardId.CONFIG) && left.isCleaning()) {
+            return told("waiting for data to be cleaned up", "pendingDataCleanup", id)
+                    .append("pendingRangeDeletions", left.remaining().get(ShardDrainer.CLEANING));
+        }
+        return left.into(told("draining ongoing", "ongoing", id), draining.obstacle(id));
+    }
+
+    private static BsonDocument told(String text, String state, ShardId id) {
+        return new BsonDocument("msg", new BsonString(text))
+                .append("state", new BsonString(state))
+                .append("shard", new BsonString(id.name()));
+    }
+
+    private void commit(ShardId id, Operation operation) {
+        if (!services.catalog().shard(id).draining()) {
+            throw ILLEGAL_OPERATION.because("Shard '%s' is not draining; run startShardDraining first", id);
+        }
+        ShardDrainer.Left left = draining.left(id, operation);
+        if (!left.isNothing()) {
+            throw ILLEGAL_OPERATION.because(
+                    "Shard '%s' still has %s. Wait until shardDrainingStatus reports that draining is complete.",
+                    id, left.remaining().toJson());
+        }
+        draining.complete(id, operation);
+    }
+
+    /** Of one shard, or of all that are draining: {@code {shards: {name: status …}}}. */
+    private BsonDocument status(Optional<ShardId> id, Operation operation) {
+        if (id.isPresent()) {
+            return status(services.catalog().shard(id.get()), operation);
+        }
+        BsonDocument all = new BsonDocument();
+        services.catalog().shards().stream()
+                .filter(ShardRow::draining)
+                .forEach(shard -> all.append(shard.id().name(), status(shard, operation)));
+        return new BsonDocument("shards", all);
+    }
+
+    private BsonDocument status(ShardRow shard, Operation operation) {
+        BsonDocument reply = new BsonDocument("shard", new BsonString(shard.id().name()));
+        if (!shard.draining()) {
+            return reply.append("state", new BsonString("notDraining"));
+        }
+        ShardDrainer.Left left = draining.left(shard.id(), operation);
+        reply.append("state", new BsonString(left.isNothing() ? "drainingComplete" : "ongoing"));
+        return left.into(reply, left.isNothing() ? "" : draining.obstacle(shard.id()));
+    }
+}

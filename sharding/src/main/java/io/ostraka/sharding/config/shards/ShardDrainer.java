@@ -1,0 +1,214 @@
+package io.ostraka.sharding.config.shards;
+
+import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
+import static io.ostraka.core.error.ErrorCode.ZONE_STILL_IN_USE;
+
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.catalog.CatalogStore;
+import io.ostraka.sharding.catalog.ChunkRow;
+import io.ostraka.sharding.catalog.ClusterCatalog;
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.DatabaseRow;
+import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.config.balancer.Balancer;
+import io.ostraka.sharding.config.chunks.ChunkMigrations;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.config.zones.Zones;
+import io.ostraka.wire.command.Operation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+
+/**
+ * Emptying a shard and taking it out of the cluster. The balancer moves away whatever is on it: chunks, jumbo ones too, collections
+ * that are never split, and databases. It is over when nothing is left there, and until then {@link #status} says what is.
+ */
+public final class ShardDrainer {
+    private static final String NOTE =
+            "The balancer migrates all data. Databases in dbsToMove are moved last; use movePrimary "
+                    + "to move them sooner.";
+
+    private final ConfigServices services;
+    private final ChunkMigrations moves;
+    private final Balancer balancer;
+
+    public ShardDrainer(ConfigServices services, ChunkMigrations moves, Balancer balancer) {
+        this.services = services;
+        this.moves = moves;
+        this.balancer = balancer;
+    }
+
+    /**
+     * Begins, or goes on.
+     *
+     * @return whether it begins
+     * @throws CommandException 70; 20 for the last shard there is; 163 for the last one of a zone with ranges
+     */
+    public boolean start(ShardId id) {
+        ShardRow shard = services.catalog().shard(id);
+        if (shard.draining()) {
+            return false;
+        }
+        List<ShardRow> others = services.catalog().shards().stream()
+                .filter(other -> !other.id().equals(id) && !other.draining())
+                .toList();
+        if (others.isEmpty()) {
+            throw ILLEGAL_OPERATION.because(
+                    "Shard '%s' is the last one that is not draining; add another before you remove it", id);
+        }
+        for (String zone : shard.zones()) {
+            boolean has = services.store().find(Zones.TAGS, new BsonDocument("tag", new BsonString(zone))).stream()
+                    .findAny()
+                    .isPresent();
+            if (has && others.stream().noneMatch(other -> other.zones().contains(zone))) {
+                throw ZONE_STILL_IN_USE.because(
+                        "Cannot remove shard '%s': it is the last shard of zone '%s', which has ranges. Add a "
+                                + "shard with sh.addShardToZone, or remove the ranges.",
+                        id, zone);
+            }
+        }
+        change(shard.draining(true), "removeShard.start");
+        balancer.wake();
+        return true;
+    }
+
+    /** The shard stays, with what it has by now. @throws CommandException 70 */
+    void stop(ShardId id) {
+        ShardRow shard = services.catalog().shard(id);
+        if (shard.draining()) {
+            change(shard.draining(false), "removeShard.stop");
+        }
+    }
+
+    private void change(ShardRow shard, String what) {
+        services.store()
+                .commit(List.of(
+                        new CatalogStore.Change.Put(ClusterCatalog.SHARDS, shard.document()),
+                        services.changelog().change(what, "", named(shard.id()))));
+    }
+
+    private static BsonDocument named(ShardId id) {
+        return new BsonDocument("shard", new BsonString(id.name()));
+    }
+
+    /**
+     * What is left on a shard.
+     *
+     * @param remaining counts, {@code {chunks, dbs, jumboChunks, collectionsToMove, moves}} and those only the shard knows
+     * @param databases whose primary it is
+     * @param collections that are never split
+     * @param held collections that may not be moved, and why
+     */
+    record Left(BsonDocument remaining, List<String> databases, List<String> collections, List<String> held) {
+        boolean isNothing() {
+            return remaining.values().stream()
+                    .allMatch(value -> value.asNumber().longValue() == 0);
+        }
+
+        /** Whether only documents are left that nobody owns. */
+        boolean isCleaning() {
+            return remaining.entrySet().stream()
+                    .allMatch(entry -> entry.getKey().equals(CLEANING)
+                            || entry.getValue().asNumber().longValue() == 0);
+        }
+
+        /** Adds {@code {remaining, note, dbsToMove, collectionsToMove}}. */
+        BsonDocument into(BsonDocument reply, String why) {
+            String heldBack = held.isEmpty() ? "" : "; not moved: " + String.join(", ", held);
+            return reply.append("remaining", remaining)
+                    .append("note", new BsonString(NOTE + heldBack + why))
+                    .append("dbsToMove", names(databases))
+                    .append("collectionsToMove", names(collections));
+        }
+    }
+
+    static final String CLEANING = "rangesToCleanUp";
+
+    static BsonArray names(List<String> names) {
+        return new BsonArray(names.stream().map(BsonString::new).toList());
+    }
+
+    public List<String> databases(ShardId id) {
+        return services.catalog().databases().stream()
+                .filter(row -> row.primary().equals(id))
+                .map(DatabaseRow::name)
+                .sorted()
+                .toList();
+    }
+
+    /** Looks at the catalog, and asks the shard itself when nothing is left there by it. */
+    Left left(ShardId id, Operation operation) {
+        long chunks = 0;
+        long jumbo = 0;
+        List<String> collections = new ArrayList<>();
+        List<String> held = new ArrayList<>();
+        for (CollectionRow row : services.catalog().collections(Optional.empty())) {
+            List<ChunkRow> here = services.catalog().chunks(row.namespace()).stream()
+                    .filter(chunk -> chunk.shard().equals(id))
+                    .toList();
+            if (here.isEmpty()) {
+                continue;
+            }
+            if (row.isUnsplittable()) {
+                collections.add(row.namespace().toString());
+            } else {
+                chunks += here.size();
+                jumbo += here.stream().filter(ChunkRow::jumbo).count();
+            }
+            if (!row.mayMove()) {
+                held.add(row.namespace() + " (its migrations are disabled, or it is being resharded)");
+            }
+        }
+        long underway = services.plans().all().stream()
+                .filter(plan -> plan.from().equals(id) || plan.to().equals(id))
+                .count();
+        List<String> databases = databases(id);
+        BsonDocument remaining = new BsonDocument("chunks", new BsonInt64(chunks))
+                .append("dbs", new BsonInt64(databases.size()))
+                .append("jumboChunks", new BsonInt64(jumbo))
+                .append("collectionsToMove", new BsonInt64(collections.size()))
+                .append("moves", new BsonInt64(underway));
+        Left left = new Left(remaining, databases, collections, held);
+        if (left.isNothing()) {
+            // Cursors keep what they read, so what is left behind can go at once.
+            BsonDocument cleaned = services.shards()
+                    .call(id, new BsonDocument("_shardsvrCleanUp", new BsonInt32(1)), operation.deadline());
+            remaining
+                    .append(CLEANING, cleaned.get("pending"))
+                    .append("preparedTransactions", cleaned.get("preparedTransactions"))
+                    .append("reshardings", cleaned.get("reshardings"));
+        }
+        return left;
+    }
+
+    /** Why nothing moves, if nothing does. */
+    String obstacle(ShardId id) {
+        if (!services.settings().balancerOn()) {
+            return "; the balancer is disabled, so draining waits for sh.startBalancer()";
+        }
+        if (!services.settings().inWindow(services.clock().wallMillis())) {
+            return "; the balancer is outside its active window";
+        }
+        return services.moves()
+                .waitsFor(id)
+                .map(why -> "; a migration from this shard is waiting: " + why)
+                .or(() -> balancer.hindrance().map(why -> "; the balancer cannot continue: " + why))
+                .or(() -> moves.lastFailure(id).map(why -> "; the last migration from this shard was aborted: " + why))
+                .orElse("");
+    }
+
+    /** Takes out a shard on which nothing is left; collections that it has of old, without documents, go. */
+    void complete(ShardId id, Operation operation) {
+        BsonDocument unused = services.shards()
+                .call(id, new BsonDocument("_shardsvrDropLeft", new BsonInt32(1)), operation.deadline());
+        services.store()
+                .commit(List.of(
+                        new CatalogStore.Change.Delete(ClusterCatalog.SHARDS, new BsonString(id.name())),
+                        services.changelog().change("removeShard", "", named(id))));
+    }
+}

@@ -1,0 +1,2 @@
+/** Adding, listing, draining and removing shards. */
+package io.ostraka.sharding.config.shards;

@@ -1,0 +1,492 @@
+package io.ostraka.sharding.mover;
+
+import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
+import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
+import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.placement.KeyRange;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.Ownership;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.change.DocumentSum;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.sharding.catalog.MovePlan;
+import io.ostraka.sharding.shard.KeyIndex;
+import io.ostraka.sharding.shard.MoveRows;
+import io.ostraka.sharding.shard.StoredRows;
+import io.ostraka.sharding.state.MigrationDonorState;
+import io.ostraka.sharding.stats.ShardCount;
+import io.ostraka.wire.command.Deadline;
+import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
+import io.ostraka.wire.replicaset.RetryPolicy;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import org.bson.BsonArray;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One move on its donor, from the plan to the decision. {@link #run} is the job; pages and rows are served meanwhile by
+ * {@link MigrationFeed}.
+ */
+final class MigrationDonor {
+    private static final Logger LOG = LoggerFactory.getLogger(MigrationDonor.class);
+
+    /** After so many attempts to block the range, clients' transactions that are open in it are aborted. */
+    private static final int STEPS_BACK = 3;
+
+    /** Between two looks at whether a prepared transaction is decided. */
+    private static final long DECISION_LOOKS_MILLIS = 100;
+
+    /**
+     * How a move ended.
+     *
+     * @param reason why, if it did not succeed
+     * @param steps how long each took
+     */
+    record Outcome(MovePlan.Decision decision, String reason, BsonDocument steps) {}
+
+    private final MoverParts parts;
+    private final MovePlan plan;
+    private final List<String> recipients;
+    private final String self;
+    private final KeyRange range;
+    private final Pull pull = new Pull();
+    private final MoveSteps steps;
+    private volatile boolean closed;
+    private BsonDocument sent = new BsonDocument();
+
+    /**
+     * @param recipients the recipient's members
+     * @param self this member's address
+     */
+    MigrationDonor(MoverParts parts, MovePlan plan, KeyRange range, List<String> recipients, String self) {
+        this.parts = parts;
+        this.plan = plan;
+        this.range = range;
+        this.recipients = recipients;
+        this.self = self;
+        this.steps = new MoveSteps(parts.clock());
+    }
+
+    MovePlan plan() {
+        return plan;
+    }
+
+    KeyRange range() {
+        return range;
+    }
+
+    /** How far it is. */
+    MoveSteps steps() {
+        return steps;
+    }
+
+    /** What the recipient last said. */
+    Pull pull() {
+        return pull;
+    }
+
+    /** Ends the job at its next wait; the stored state is where the next one begins. */
+    void close() {
+        closed = true;
+        pull.changed();
+    }
+
+    private BsonBinary id() {
+        return new BsonBinary(plan.id());
+    }
+
+    private Optional<BsonDocument> stored() {
+        try (View view = parts.member().view()) {
+            return StoredRows.get(view, MoveRows.DONATIONS, id());
+        }
+    }
+
+    /**
+     * Takes the move to its end.
+     *
+     * @throws CommandException of kind USER if it cannot begin or go on; of another kind if it must be tried again
+     */
+    Outcome run() {
+        Optional<BsonDocument> known = stored();
+        if (known.isEmpty()) {
+            // Whoever asks may have missed the answer of a job that has ended and left nothing here.
+            MovePlan.Decision decided = decided(parts.config(new BsonDocument("_configsvrMoveDecision", id())));
+            if (decided != MovePlan.Decision.OPEN) {
+                return outcome(decided, "the migration had already finished");
+            }
+        }
+        if (known.isPresent()) {
+            parts.counters().increment(ShardCount.RESUMED);
+        }
+        BsonDocument row = known.orElseGet(this::begin);
+        MigrationDonorState state = MigrationDonorState.of(row);
+        if (state == MigrationDonorState.BLOCKED) {
+            unblock(MigrationDonorState.FOLLOWING);
+            state = MigrationDonorState.FOLLOWING;
+        }
+        if (state == MigrationDonorState.FOLLOWING) {
+            Optional<String> failure = copyUntilDrained();
+            if (failure.isPresent()) {
+                return abort(failure.get());
+            }
+        }
+        return finish();
+    }
+
+    /** Fixes T0: from here on the oplog holds whatever pages may miss. */
+    private BsonDocument begin() {
+        parts.deleter().finish(plan.uuid(), range);
+        return parts.member()
+                .transact(
+                        List.of(MoveRows.DONATIONS),
+                        List.of(plan.namespace()),
+                        parts.operation("moveRange"),
+                        evaluation -> {
+                            check(evaluation);
+                            BsonDocument row = MoveRows.of(plan.id(), plan.namespace(), plan.uuid(), range)
+                                    .append("state", MigrationDonorState.FOLLOWING.toBson())
+                                    .append(
+                                            "t0",
+                                            new BsonInt64(evaluation.view().time()));
+                            evaluation.put(MoveRows.DONATIONS, row);
+                            return row;
+                        });
+    }
+
+    private void check(AtomicWrite.Evaluation evaluation) {
+        CollectionEntry entry = here(evaluation);
+        Ownership ownership = planned(entry);
+        if (!ownership.owned().covers(range)) {
+            throw CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "the donor does not own the whole range from %s to %s",
+                    plan.min().toJson(), plan.max().toJson());
+        }
+        if (ownership.blocked().overlaps(range)) {
+            throw CONFLICTING_OPERATION_IN_PROGRESS.because("the range is being changed by another operation");
+        }
+        if (KeyIndex.of(entry, ownership.key()).isEmpty()) {
+            throw INVALID_OPTIONS.because(
+                    "'%s' has no index that begins with the shard key %s and can be used to move documents",
+                    plan.namespace(), ownership.key());
+        }
+    }
+
+    /**
+     * What this shard owns, as long as it is what the move was planned for.
+     *
+     * @throws CommandException of kind USER if the collection was dropped, sharded anew or is about to be: the move has no sense
+     */
+    private Ownership planned(CollectionEntry entry) {
+        return entry.ownership()
+                .filter(owned -> owned.version().generation().equals(plan.generation()))
+                .orElseThrow(() -> CONFLICTING_OPERATION_IN_PROGRESS.because(
+                        "'%s' was dropped or recreated after the migration was planned", plan.namespace()));
+    }
+
+    /** Clone and follow until the recipient has everything and writers are blocked; or why that cannot be. */
+    private Optional<String> copyUntilDrained() {
+        int attempts = 0;
+        try {
+            startRecipient();
+            steps.at(MoveSteps.Step.CLONE);
+            while (true) {
+                awaitCaughtUp();
+                awaitDecided();
+                if (attempts >= STEPS_BACK) {
+                    parts.member().transactions().abortIn(ident(), range);
+                }
+                if (block()) {
+                    return Optional.empty();
+                }
+                attempts++;
+                parts.counters().increment(ShardCount.STEPS_BACK);
+                steps.at(MoveSteps.Step.FOLLOW);
+                LogEvent.log(
+                        LOG.atInfo(),
+                        20_000_055,
+                        "Migration {operationId} of {namespace} left the critical section to catch up (attempt {attempts})",
+                        plan.id(),
+                        plan.namespace(),
+                        attempts);
+            }
+        } catch (CommandException e) {
+            if (e.code().kind() == ErrorCode.Kind.USER) {
+                return Optional.of(e.getMessage());
+            }
+            throw e;
+        }
+    }
+
+    private void startRecipient() {
+        BsonDocument command = new BsonDocument(
+                        "_shardsvrReceive", new BsonString(plan.namespace().toString()))
+                .append("plan", plan.toBson())
+                .append("from", new BsonString(self))
+                .append(
+                        "t0",
+                        new BsonInt64(stored().orElseThrow().getInt64("t0").getValue()));
+        try (View view = parts.member().view()) {
+            CollectionEntry entry = view.catalog()
+                    .find(plan.uuid())
+                    .orElseThrow(
+                            () -> NAMESPACE_NOT_FOUND.because("'%s' no longer exists on this shard", plan.namespace()));
+            sent = shape(entry);
+            command.putAll(sent);
+            command.append("key", planned(entry).key().toBson());
+        }
+        callRecipient(command);
+        pull.heard(parts.clock().nanos());
+    }
+
+    /** What the recipient makes its part of the collection from. */
+    private static BsonDocument shape(CollectionEntry entry) {
+        BsonArray indexes = new BsonArray();
+        entry.indexes().stream()
+                .filter(index -> index.isReady() && !index.definition().isId())
+                .forEach(index -> indexes.add(index.definition().toDocument().toBson()));
+        return new BsonDocument("options", entry.options()).append("indexes", indexes);
+    }
+
+    /** What is about to be given must still be what the plan says. */
+    private void checkPlanned(AtomicWrite.Evaluation evaluation) {
+        var ignored = planned(here(evaluation));
+    }
+
+    private CollectionEntry here(AtomicWrite.Evaluation evaluation) {
+        return evaluation
+                .view()
+                .find(plan.namespace())
+                .filter(found -> found.uuid().equals(plan.uuid()))
+                .orElseThrow(
+                        () -> NAMESPACE_NOT_FOUND.because("'%s' no longer exists on this shard", plan.namespace()));
+    }
+
+    /** A recipient that does not own anything yet hears nothing of a collMod or createIndexes: the move begins anew. */
+    private void checkShape(AtomicWrite.Evaluation evaluation) {
+        boolean changed = evaluation
+                .view()
+                .find(plan.namespace())
+                .filter(entry -> !shape(entry).equals(sent))
+                .isPresent();
+        if (changed) {
+            parts.counters().increment(ShardCount.SHAPE_CHANGED);
+            throw CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "The options or indexes of '%s' changed during the migration. Retry the migration.",
+                    plan.namespace());
+        }
+    }
+
+    private void callRecipient(BsonDocument command) {
+        RawDocument unused = new ReplicaSetClient(parts.client(), String.join(",", recipients))
+                .run(
+                        "admin",
+                        RawDocument.of(command),
+                        Map.of(),
+                        RetryPolicy.INTERNAL,
+                        parts.operation(command.getFirstKey()));
+    }
+
+    private void awaitCaughtUp() {
+        while (!pull.isCaughtUp()) {
+            long silent = parts.clock().nanos() - pull.heardNanos();
+            if (silent > parts.limits().silenceMillis() * 1_000_000) {
+                startRecipient();
+            }
+            awaitPull(pull::isCaughtUp, parts.limits().silenceMillis());
+        }
+    }
+
+    /** A prepared transaction holds its documents until its coordinator decides; nobody here can end it. */
+    private void awaitDecided() {
+        while (parts.member().term().locks().isHeldPrepared(ident(), range)) {
+            awaitPull(() -> false, DECISION_LOOKS_MILLIS);
+            awaitCaughtUp();
+        }
+    }
+
+    private void awaitPull(BooleanSupplier holds, long millis) {
+        pull.await(() -> closed || holds.getAsBoolean() || pull.failure().isPresent(), parts.clock(), millis);
+        if (closed) {
+            throw INTERRUPTED_AT_SHUTDOWN.because("The donor is shutting down; the migration will resume later");
+        }
+        if (pull.failure().isPresent()) {
+            throw pull.failure().get();
+        }
+    }
+
+    /** Blocks the range's writers until the recipient has the tail; false if that took longer than the bound. */
+    private boolean block() {
+        steps.at(MoveSteps.Step.BLOCK);
+        long began = parts.clock().nanos();
+        Deadline bound = Deadline.in(parts.clock(), parts.limits().blockedMillis());
+        try {
+            change(MigrationDonorState.BLOCKED, owned -> owned.block(range), Optional.empty());
+            Operation draining = parts.member().internal("moveRange", bound);
+            parts.member().term().locks().drain(ident(), range, draining);
+            pull.blockAt(time());
+            while (pull.drained().isEmpty()) {
+                draining.checkAlive();
+                awaitPull(() -> pull.drained().isPresent(), Math.max(1, bound.nanosLeft() / 1_000_000));
+            }
+            change(MigrationDonorState.COMMITTING, owned -> owned.commit(range), pull.drained());
+            LOG.debug(
+                    "writers of the range were blocked for {} µs",
+                    (parts.clock().nanos() - began) / 1000);
+            return true;
+        } catch (CommandException e) {
+            pull.unblock();
+            unblock(MigrationDonorState.FOLLOWING);
+            if (e.code() == ErrorCode.MAX_TIME_MS_EXPIRED || e.code() == ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private int ident() {
+        return parts.member()
+                .views()
+                .catalog()
+                .find(plan.uuid())
+                .map(CollectionEntry::ident)
+                .orElseThrow(
+                        () -> NAMESPACE_NOT_FOUND.because("'%s' no longer exists on this shard", plan.namespace()));
+    }
+
+    private long time() {
+        try (View view = parts.member().view()) {
+            return view.time();
+        }
+    }
+
+    private void unblock(MigrationDonorState state) {
+        change(state, owned -> owned.release(range), Optional.empty());
+    }
+
+    /**
+     * Stores a new state together with what it means for the range: also where the collection was renamed meanwhile, or its writers
+     * would wait for ever.
+     */
+    private void change(MigrationDonorState state, UnaryOperator<Ownership> ownership, Optional<DocumentSum> drained) {
+        boolean done = false;
+        while (!done) {
+            Namespace name = parts.member()
+                    .views()
+                    .catalog()
+                    .find(plan.uuid())
+                    .map(CollectionEntry::namespace)
+                    .orElse(plan.namespace());
+            done = parts.member()
+                    .transact(
+                            List.of(MoveRows.DONATIONS),
+                            List.of(name),
+                            parts.operation("moveRange"),
+                            evaluation -> change(evaluation, name, state, ownership, drained));
+        }
+    }
+
+    /** False if the collection has another name by now: nothing is changed then. */
+    private boolean change(
+            AtomicWrite.Evaluation evaluation,
+            Namespace name,
+            MigrationDonorState state,
+            UnaryOperator<Ownership> ownership,
+            Optional<DocumentSum> drained) {
+        if (drained.isPresent()) {
+            checkPlanned(evaluation);
+            checkShape(evaluation);
+        }
+        Optional<CollectionEntry> entry = evaluation.view().catalog().find(plan.uuid());
+        if (entry.filter(found -> !found.namespace().equals(name)).isPresent()) {
+            return false;
+        }
+        entry.flatMap(CollectionEntry::ownership)
+                .ifPresent(owned -> evaluation.setOwnership(name, Optional.of(ownership.apply(owned))));
+        BsonDocument row = state.applyTo(
+                StoredRows.get(evaluation.view(), MoveRows.DONATIONS, id()).orElseThrow());
+        evaluation.put(MoveRows.DONATIONS, drained.map(all -> all.putInto(row)).orElse(row));
+        return true;
+    }
+
+    /** From COMMITTING on only the config servers' recorded decision counts: they may have said yes already. */
+    private Outcome finish() {
+        steps.at(MoveSteps.Step.COMMIT);
+        BsonDocument row = stored().orElseThrow();
+        MovePlan.Decision decision =
+                MigrationDonorState.of(row) == MigrationDonorState.GIVEN ? MovePlan.Decision.COMMITTED : decide(row);
+        if (decision == MovePlan.Decision.ABORTED) {
+            return abort("the config servers recorded an abort");
+        }
+        callRecipient(new BsonDocument(
+                        "_shardsvrReceived", new BsonString(plan.namespace().toString()))
+                .append("plan", plan.toBson()));
+        parts.refresher().refresh(plan.namespace(), parts.operation("moveRange"));
+        forget();
+        steps.at(MoveSteps.Step.CLEAN);
+        if (plan.waitForDelete()) {
+            parts.deleter().finish(plan.uuid(), range);
+        }
+        return outcome(decision, "");
+    }
+
+    private Outcome outcome(MovePlan.Decision decision, String reason) {
+        return new Outcome(decision, reason, steps.toBson());
+    }
+
+    private MovePlan.Decision decide(BsonDocument row) {
+        BsonDocument details = new BsonDocument(
+                        "counts",
+                        new BsonDocument("cloned", row.get("documents")).append("clonedBytes", row.get("bytes")))
+                .append("movedBy", new BsonString(self));
+        try {
+            BsonDocument reply =
+                    parts.config(new BsonDocument("_configsvrCommitMove", id()).append("details", details));
+            return decided(reply);
+        } catch (CommandException e) {
+            if (e.code() != ErrorCode.NO_SUCH_KEY) {
+                throw e;
+            }
+            // A committed plan stays until its donor has finished: one that is not there was never committed.
+            return MovePlan.Decision.ABORTED;
+        }
+    }
+
+    private static MovePlan.Decision decided(BsonDocument reply) {
+        return MovePlan.Decision.valueOf(reply.getString("decision").getValue());
+    }
+
+    /** Writers go on; the recipient is told to clean up by the config servers. */
+    private Outcome abort(String reason) {
+        BsonDocument reply =
+                parts.config(new BsonDocument("_configsvrSettleMove", id()).append("reason", new BsonString(reason)));
+        if (decided(reply) == MovePlan.Decision.COMMITTED) {
+            return finish();
+        }
+        unblock(MigrationDonorState.ABORTED);
+        forget();
+        return outcome(MovePlan.Decision.ABORTED, reason);
+    }
+
+    private void forget() {
+        parts.member().transact(List.of(MoveRows.DONATIONS), List.of(), parts.operation("moveRange"), evaluation -> {
+            boolean ignored = evaluation.delete(MoveRows.DONATIONS, id());
+            return null;
+        });
+    }
+}

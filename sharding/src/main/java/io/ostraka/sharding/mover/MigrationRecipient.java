@@ -1,0 +1,376 @@
+package io.ostraka.sharding.mover;
+
+import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
+import static io.ostraka.core.error.ErrorCode.INTERRUPTED;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
+
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.placement.KeyRange;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.change.DocumentSum;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.CollectionWriter;
+import io.ostraka.node.write.MoverWrite;
+import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.sharding.catalog.MovePlan;
+import io.ostraka.sharding.shard.KeyIndex;
+import io.ostraka.sharding.shard.KnownPlacement;
+import io.ostraka.sharding.shard.MoveRows;
+import io.ostraka.sharding.shard.StoredRows;
+import io.ostraka.sharding.state.MigrationRecipientState;
+import io.ostraka.sharding.stats.ShardCount;
+import io.ostraka.wire.command.Deadline;
+import io.ostraka.wire.command.Operation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonValue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One move on its recipient: pulls pages, then rows, until it is told that the range is its own or that the move was
+ * given up. The place it has reached is stored with what it applied.
+ */
+final class MigrationRecipient {
+    private static final Logger LOG = LoggerFactory.getLogger(MigrationRecipient.class);
+    /** Times in a row the donor may not answer before the job ends; the donor starts it again. */
+    private static final int UNANSWERED_MAX = 5;
+
+    /** What the donor sends with its request. */
+    record Request(
+            MovePlan plan,
+            KeyRange range,
+            ShardKey key,
+            String donor,
+            long t0,
+            BsonDocument options,
+            List<IndexDefinition> indexes) {}
+
+    private final MoverParts parts;
+    private final Request request;
+    private BsonDocument row;
+    private DocumentSum documents = DocumentSum.NONE;
+    /** Where the copy of session records is; each job begins anew, since it may be done twice. */
+    private Optional<BsonValue> sessionsAfter = Optional.empty();
+
+    private boolean sessionsCopied;
+    /** The page after the one that is being applied: there are two in memory at most. */
+    private Optional<CompletableFuture<RawDocument>> ahead = Optional.empty();
+
+    /** When everything was here, or -1. */
+    private volatile long drainedNanos = -1;
+
+    private volatile boolean stopped;
+    /** What the donor is asked as a part of: killed at the end, for the donor keeps a request for rows until there are some. */
+    private final Operation asking;
+
+    private Thread thread;
+
+    MigrationRecipient(MoverParts parts, Request request) {
+        this.parts = parts;
+        this.request = request;
+        asking = parts.member().internal("receive", Deadline.never(parts.clock()));
+    }
+
+    private Namespace namespace() {
+        return request.plan.namespace();
+    }
+
+    private BsonBinary id() {
+        return new BsonBinary(request.plan.id());
+    }
+
+    /**
+     * Makes the collection with its indexes, and cleans up what an earlier move of the range left.
+     *
+     * @throws CommandException of kind USER if this shard cannot take the range
+     */
+    void prepare() {
+        var operation = parts.operation("receive");
+        CollectionWriter.Definition definition = new CollectionWriter.Definition(
+                Optional.of(request.plan.uuid()), request.options, request.indexes, Optional.empty());
+        boolean made = parts.member().unseenCollections().createAlike(namespace(), definition, operation);
+        if (!made && !request.indexes.isEmpty()) {
+            var ignored = parts.member().unseenIndexes().create(namespace(), request.indexes, operation);
+        }
+        KnownPlacement placement = parts.refresher().refresh(namespace(), operation);
+        if (!isOf(placement, request.plan.uuid())) {
+            // Dropped since the move was planned, and this shard may have been told already: what is made now would
+            // stay.
+            boolean unused =
+                    made && parts.member().unseenCollections().drop(namespace(), request.plan.uuid(), operation);
+            throw NAMESPACE_NOT_FOUND.because(
+                    "'%s' was dropped or recreated after the migration was planned", namespace());
+        }
+        if (stored().isEmpty() && parts.deleter().finish(request.plan.uuid(), request.range) > 0) {
+            throw CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "Orphaned documents in the range are locked by another operation or transaction. Retry the migration.");
+        }
+        row = parts.member().transact(List.of(MoveRows.RECEIPTS), List.of(), operation, evaluation -> {
+            Optional<BsonDocument> stored = StoredRows.get(evaluation.view(), MoveRows.RECEIPTS, id());
+            if (stored.isPresent()) {
+                return stored.get();
+            }
+            BsonDocument fresh = MoveRows.of(request.plan.id(), namespace(), request.plan.uuid(), request.range)
+                    .append("state", MigrationRecipientState.PULLING.toBson())
+                    .append("cloned", BsonBoolean.FALSE)
+                    .append("upTo", new BsonInt64(request.t0));
+            evaluation.put(MoveRows.RECEIPTS, fresh);
+            return fresh;
+        });
+        if (MigrationRecipientState.of(row) == MigrationRecipientState.RECEIVED) {
+            throw CONFLICTING_OPERATION_IN_PROGRESS.because("the range was already received");
+        }
+        recount();
+    }
+
+    private static boolean isOf(KnownPlacement placement, UUID collection) {
+        return placement
+                .table()
+                .filter(table -> table.head().uuid().equals(collection))
+                .isPresent();
+    }
+
+    private Optional<BsonDocument> stored() {
+        try (View view = parts.member().view()) {
+            return StoredRows.get(view, MoveRows.RECEIPTS, id());
+        }
+    }
+
+    /** Counts what an earlier job has applied; a fresh receipt has nothing. */
+    private void recount() {
+        documents = DocumentSum.NONE;
+        try (View view = parts.member().view()) {
+            CollectionEntry entry = view.catalog().get(namespace());
+            KeyIndex index = KeyIndex.of(entry, request.key)
+                    .orElseThrow(() -> ErrorCode.INVALID_OPTIONS.because(
+                            "'%s' has no shard key index on this shard", namespace()));
+            Operation counting = parts.member()
+                    .internal(
+                            "receive", Deadline.never(parts.member().settings().clock()));
+            boolean ignored = index.walk(view, request.range, Optional.empty(), (_, id) -> {
+                counting.checkAlive();
+                index.document(view, id)
+                        .filter(document -> !View.owns(entry, document))
+                        .ifPresent(document -> documents = documents.plus(DocumentSum.of(document)));
+                return true;
+            });
+        }
+    }
+
+    void start() {
+        thread = Thread.ofVirtual().name("receive " + request.plan.id()).start(this::run);
+    }
+
+    /** Whether the job is at work. */
+    boolean isRunning() {
+        return thread != null && thread.isAlive() && !stopped;
+    }
+
+    /** Ends the job and waits until it writes no more. */
+    void stop() {
+        stopped = true;
+        asking.kill(INTERRUPTED.because("The migration has already ended on this shard"));
+        if (thread != null) {
+            try {
+                thread.join();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void run() {
+        int unanswered = 0;
+        while (!stopped && unanswered < UNANSWERED_MAX) {
+            try {
+                if (!sessionsCopied) {
+                    sessions();
+                } else if (!row.getBoolean("cloned").getValue()) {
+                    page();
+                } else {
+                    rows();
+                }
+                unanswered = 0;
+            } catch (CommandException e) {
+                if (stopped) {
+                    return;
+                }
+                unanswered++;
+                if (e.code().kind() == ErrorCode.Kind.USER) {
+                    report(e);
+                    return;
+                }
+                LOG.debug("the donor did not answer: {}", e.getMessage());
+            }
+        }
+    }
+
+    private void report(CommandException failure) {
+        LogEvent.log(
+                LOG.atInfo(),
+                20_000_056,
+                "Migration {operationId} failed on the recipient: {reason}",
+                request.plan.id(),
+                failure.getMessage());
+        try {
+            RawDocument ignored = parts.call(
+                    request.donor, new BsonDocument("_shardsvrReceiveFailed", id()).append("error", failure.toReply()));
+        } catch (CommandException e) {
+            LOG.debug("the donor did not hear it: {}", e.getMessage());
+        }
+    }
+
+    /** Copies the records of retryable writes before the documents they are about; what comes later comes with the rows. */
+    private void sessions() {
+        BsonDocument command = new BsonDocument("_shardsvrMoveSessions", id());
+        sessionsAfter.ifPresent(after -> command.append("after", after));
+        RawDocument reply = parts.call(request.donor, command, asking);
+        SessionIntake.merge(parts, reply, Optional.empty());
+        if (reply.find("after") != null) {
+            sessionsAfter = Optional.of(reply.get("after"));
+        }
+        sessionsCopied = reply.get("done").asBoolean().getValue();
+    }
+
+    /** Applies a page while the donor makes the next one; one after the other, with rests, where clients are served. */
+    private void page() {
+        long began = parts.clock().nanos();
+        RawDocument reply = next();
+        boolean busy = reply.get("busy").asBoolean().getValue() || parts.load().isBusy();
+        BsonDocument next = MigrationRecipientState.PULLING.applyTo(row);
+        if (reply.find("after") != null) {
+            next.put("after", reply.get("after"));
+        }
+        next.put("cloned", reply.get("done"));
+        boolean last = reply.get("done").asBoolean().getValue();
+        Optional<CompletableFuture<RawDocument>> coming = last || busy ? Optional.empty() : Optional.of(askAhead(next));
+        apply(changes(reply), next);
+        // Only now: if this page was not applied, it is what must be asked for next.
+        ahead = coming;
+        if (busy) {
+            parts.load().rest(began);
+        }
+    }
+
+    private CompletableFuture<RawDocument> askAhead(BsonDocument behind) {
+        CompletableFuture<RawDocument> coming = new CompletableFuture<>();
+        Thread ignored = Thread.ofVirtual().name("page of " + request.plan.id()).start(() -> {
+            try {
+                coming.complete(ask(behind));
+            } catch (RuntimeException e) {
+                coming.completeExceptionally(e);
+            }
+        });
+        return coming;
+    }
+
+    /** The page that was asked for ahead, or that after what is stored. If it fails, it is asked for again. */
+    private RawDocument next() {
+        Optional<CompletableFuture<RawDocument>> coming = ahead;
+        ahead = Optional.empty();
+        if (coming.isEmpty()) {
+            return ask(row);
+        }
+        try {
+            return coming.get().join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof CommandException known ? known : e;
+        }
+    }
+
+    private RawDocument ask(BsonDocument behind) {
+        BsonDocument command = new BsonDocument("_shardsvrMovePage", id());
+        if (behind.containsKey("after")) {
+            command.append("after", behind.get("after"));
+        }
+        return parts.call(request.donor, command, asking);
+    }
+
+    private void rows() {
+        boolean drained = MigrationRecipientState.of(row) == MigrationRecipientState.DRAINED;
+        BsonDocument command = new BsonDocument("_shardsvrMoveRows", id())
+                .append("after", row.get("upTo"))
+                .append("drained", BsonBoolean.valueOf(drained));
+        RawDocument reply = parts.call(request.donor, documents.putInto(command), asking);
+        List<MoverWrite.Moved> changes = changes(reply);
+        long upTo = reply.get("upTo").asInt64().getValue();
+        // Before the rows: with them their place is stored, and they are not asked for again.
+        SessionIntake.merge(parts, reply, Optional.empty());
+        long blockedAt = reply.get("blockedAt").asInt64().getValue();
+        if (!changes.isEmpty()) {
+            BsonDocument next = MigrationRecipientState.PULLING.applyTo(row);
+            next.put("upTo", new BsonInt64(upTo));
+            apply(changes, next);
+        } else {
+            // A place without changes need not be stored: following it again gives the same.
+            row.put("upTo", new BsonInt64(upTo));
+        }
+        if (blockedAt >= 0 && upTo >= blockedAt && MigrationRecipientState.of(row) != MigrationRecipientState.DRAINED) {
+            markDrained();
+        }
+    }
+
+    private void apply(List<MoverWrite.Moved> changes, BsonDocument next) {
+        DocumentSum written = parts.member()
+                .mover()
+                .apply(
+                        new MoverWrite.Target(namespace(), request.plan.uuid(), request.range),
+                        changes,
+                        List.of(new MoverWrite.Alongside(MoveRows.RECEIPTS, RawDocument.of(next))),
+                        parts.operation("receive"));
+        boolean follows = row.getBoolean("cloned").getValue();
+        parts.counters()
+                .add(follows ? ShardCount.DOCUMENTS_FOLLOWED : ShardCount.DOCUMENTS_CLONED, written.documents());
+        parts.counters().add(follows ? ShardCount.BYTES_FOLLOWED : ShardCount.BYTES_CLONED, written.bytes());
+        documents = documents.plus(written);
+        row = next;
+    }
+
+    /** Everything is here and writers are blocked: from now on the donor may hand over. */
+    private void markDrained() {
+        BsonDocument next = documents.putInto(MigrationRecipientState.DRAINED.applyTo(row));
+        parts.member().transact(List.of(MoveRows.RECEIPTS), List.of(), parts.operation("receive"), evaluation -> {
+            evaluation.put(MoveRows.RECEIPTS, next);
+            return null;
+        });
+        row = next;
+        drainedNanos = parts.clock().nanos();
+    }
+
+    /** The donor has handed over: its range is not between two owners any more. */
+    void received() {
+        if (drainedNanos >= 0) {
+            parts.counters()
+                    .add(ShardCount.RECIPIENT_BLOCKED_MILLIS, (parts.clock().nanos() - drainedNanos) / 1_000_000);
+        }
+    }
+
+    private static List<MoverWrite.Moved> changes(RawDocument reply) {
+        List<MoverWrite.Moved> changes = new ArrayList<>();
+        RawCursor each = reply.find("docs").document().cursor();
+        while (each.next()) {
+            RawDocument change = each.document();
+            RawCursor document = change.find("d");
+            changes.add(
+                    document == null
+                            ? new MoverWrite.Moved.Delete(change.get("i"))
+                            : new MoverWrite.Moved.Put(document.document()));
+        }
+        return changes;
+    }
+}

@@ -1,0 +1,2 @@
+/** States of migration and resharding participants. Constant names are stored on disk and must not change. */
+package io.ostraka.sharding.state;
