@@ -7,6 +7,7 @@ import io.ostraka.router.remote.Shards;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.common.ProcessInfo;
+import io.ostraka.wire.request.RoutingRequests.RouterPingRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonArray;
@@ -69,8 +70,7 @@ final class RouterPing implements AutoCloseable {
                     .append("mongoVersion", new BsonString(ProcessInfo.COMPATIBLE_VERSION))
                     .append("created", new BsonDateTime(created))
                     .append("advisoryHostFQDNs", new BsonArray());
-            BsonDocument command =
-                    new BsonDocument("_configsvrRouterPing", new BsonString(process.host())).append("row", row);
+            BsonDocument command = new RouterPingRequest(process.host(), row).toBson();
             BsonDocument reply =
                     config.ask(command, Operation.ofProcess("ping", "admin", Deadline.in(clock, ANSWERS_MILLIS)));
             LOG.trace("Registered with the config servers: {}", reply);

@@ -12,6 +12,7 @@ import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.cursor.BatchReply;
+import io.ostraka.wire.request.CatalogRequests.CheckMetadataRequest;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -21,10 +22,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
-import org.bson.BsonInt64;
-import org.bson.BsonString;
 
 /**
  * {@code checkMetadataConsistency}: what is wrong in the catalog, or on shards compared with it.
@@ -38,8 +36,8 @@ import org.bson.BsonString;
  * look at one database at a time, when the cursor comes to it.
  */
 final class CheckMetadataOnCluster implements Command<CheckMetadataOnCluster.Request> {
-    /** @param order what the config servers are told beside the database */
-    record Request(String database, Optional<String> collection, BsonDocument order, int firstBatch) {
+    /** @param check sent to the config servers once for each database */
+    record Request(String database, Optional<String> collection, CheckMetadataRequest check, int firstBatch) {
         String namespace() {
             return database + ".$cmd.aggregate";
         }
@@ -64,15 +62,16 @@ final class CheckMetadataOnCluster implements Command<CheckMetadataOnCluster.Req
     @Override
     public Request parse(Fields fields) {
         Optional<String> collection = fields.own().isNumber() ? Optional.empty() : Optional.of(fields.collection());
-        BsonDocument order = new BsonDocument("checkIndexes", BsonBoolean.valueOf(fields.bool("checkIndexes", false)));
-        fields.countLong("dbMetadataLockMaxTimeMS")
-                .ifPresent(millis -> order.append("lockMillis", new BsonInt64(millis)));
-        collection.ifPresent(name -> order.append("collection", new BsonString(name)));
+        CheckMetadataRequest check = new CheckMetadataRequest(
+                fields.database(),
+                fields.bool("checkIndexes", false),
+                fields.countLong("dbMetadataLockMaxTimeMS").stream().boxed().findFirst(),
+                collection);
         int firstBatch = fields.document("cursor")
                 .map(options -> fields.nested("cursor", options).count("batchSize"))
                 .orElse(OptionalInt.empty())
                 .orElse(Integer.MAX_VALUE);
-        return new Request(fields.database(), collection, order, firstBatch);
+        return new Request(fields.database(), collection, check, firstBatch);
     }
 
     @Override
@@ -119,8 +118,8 @@ final class CheckMetadataOnCluster implements Command<CheckMetadataOnCluster.Req
         @Override
         public RawDocument next() {
             while (rows.isEmpty() && databases.hasNext()) {
-                BsonDocument order = new BsonDocument("_configsvrCheckMetadata", new BsonString(databases.next()));
-                order.putAll(request.order);
+                BsonDocument order = request.check.forDatabase(databases.next()).toBson();
+
                 services.config()
                         .order(order, current.operation())
                         .getArray("inconsistencies")

@@ -19,6 +19,9 @@ import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.request.CappedRequest;
+import io.ostraka.wire.request.CatalogRequests.ClusterDropCollectionRequest;
+import io.ostraka.wire.request.CatalogRequests.ClusterDropDatabaseRequest;
+import io.ostraka.wire.request.CatalogRequests.ClusterRenameRequest;
 import io.ostraka.wire.request.CollectionUuid;
 import io.ostraka.wire.request.CreateRequest;
 import io.ostraka.wire.request.RenameRequest;
@@ -161,9 +164,7 @@ final class CollectionCommands {
     private boolean dropTracked(Namespace namespace, Operation operation) {
         BsonDocument reply = services.config()
                 .order(
-                        CollectionUuid.forward(
-                                operation,
-                                new BsonDocument("_configsvrDropCollection", new BsonString(namespace.toString()))),
+                        CollectionUuid.forward(operation, new ClusterDropCollectionRequest(namespace).toBson()),
                         operation);
         services.cache().forget(namespace);
         return reply.getBoolean("dropped", BsonBoolean.FALSE).getValue();
@@ -182,7 +183,7 @@ final class CollectionCommands {
         if (ConfigPassage.concerns(database)) {
             throw ILLEGAL_OPERATION.because("Cannot drop the '%s' database of a sharded cluster", database);
         }
-        services.config().order(new BsonDocument("_configsvrDropDatabase", new BsonString(database)), operation);
+        services.config().order(new ClusterDropDatabaseRequest(database).toBson(), operation);
         services.cache().forgetDatabase(database);
         return RawDocument.of(new BsonDocument("dropped", new BsonString(database)));
     }
@@ -219,9 +220,7 @@ final class CollectionCommands {
     }
 
     private boolean renameTracked(Namespace from, Namespace to, boolean dropTarget, Operation operation) {
-        BsonDocument order = new BsonDocument("_configsvrRenameCollection", new BsonString(from.toString()))
-                .append("to", new BsonString(to.toString()))
-                .append("dropTarget", BsonBoolean.valueOf(dropTarget));
+        BsonDocument order = new ClusterRenameRequest(from, to, dropTarget).toBson();
         BsonDocument reply = services.config().order(CollectionUuid.forward(operation, order), operation);
         services.cache().forget(from);
         services.cache().forget(to);

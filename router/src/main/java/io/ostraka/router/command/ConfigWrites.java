@@ -5,9 +5,12 @@ import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.CatalogRequests.CheckRowsRequest;
+import io.ostraka.wire.request.CatalogRequests.SwitchCollectionRequest;
 import io.ostraka.wire.request.DeleteRequest;
 import io.ostraka.wire.request.InsertRequest;
 import io.ostraka.wire.request.UpdateRequest;
@@ -18,10 +21,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
-import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
@@ -111,12 +112,8 @@ final class ConfigWrites {
     }
 
     private void check(String collection, List<BsonDocument> rows, Collection<BsonValue> without, Operation operation) {
-        BsonDocument unused = services.config()
-                .ask(
-                        new BsonDocument("_configsvrCheckRows", new BsonString(collection))
-                                .append("rows", new BsonArray(rows))
-                                .append("without", new BsonArray(List.copyOf(without))),
-                        operation);
+        BsonDocument unused =
+                services.config().ask(new CheckRowsRequest(collection, rows, List.copyOf(without)).toBson(), operation);
     }
 
     /** {@code findAndModify}: nobody writes rows of the catalog so, and they are not checked on that way. */
@@ -167,9 +164,7 @@ final class ConfigWrites {
         switches.forEach((namespace, changed) -> {
             BsonDocument unused = services.config()
                     .ask( // asked twice, it is set once
-                            new BsonDocument("_configsvrSwitchCollection", new BsonString(namespace))
-                                    .append("switches", changed),
-                            operation);
+                            new SwitchCollectionRequest(Namespace.parse(namespace), changed).toBson(), operation);
         });
         return new RawBuilder()
                 .put("n", (int) rows.matched())

@@ -24,6 +24,7 @@ import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.cursor.BatchReply;
+import io.ostraka.wire.request.CatalogRequests.ChangeCollectionRequest;
 import io.ostraka.wire.request.CollModRequest;
 import io.ostraka.wire.request.CreateIndexesRequest;
 import io.ostraka.wire.request.DropIndexesRequest;
@@ -38,8 +39,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonObjectId;
-import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
@@ -148,12 +147,9 @@ final class IndexCommands {
                     operation);
         }
         Generation generation = routing.table().get().generation();
-        BsonDocument order = new BsonDocument(
-                        "_configsvrChangeCollection",
-                        new BsonString(routing.namespace().toString()))
-                .append("epoch", new BsonObjectId(generation.epoch()))
-                .append("timestamp", generation.timestamp())
-                .append("command", named(operation));
+        BsonDocument order = new ChangeCollectionRequest(
+                        routing.namespace(), generation.epoch(), generation.timestamp(), named(operation))
+                .toBson();
         BsonDocument replies = services.config().order(order, operation).getDocument("replies");
         Map<ShardId, RawDocument> answers = new LinkedHashMap<>();
         replies.forEach((shard, reply) -> answers.put(new ShardId(shard), RawDocument.of(reply.asDocument())));

@@ -28,6 +28,7 @@ import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.request.CreateRequest;
 import io.ostraka.wire.request.InsertRequest;
 import io.ostraka.wire.request.RenameRequest;
+import io.ostraka.wire.request.ShardWriteRequests.CreateLikeRequest;
 import io.ostraka.wire.request.UpdateRequest;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -154,9 +155,7 @@ final class OutputOnCluster {
                 moved.createLike(temporary, routing, operation);
                 return RawDocument.EMPTY;
             }
-            RawBuilder order = new RawBuilder()
-                    .put("_shardsvrCreateLike", temporary.toString())
-                    .put("like", target.toString());
+            RawBuilder order = new CreateLikeRequest(temporary, target).toBuilder();
             return services.gather()
                     .replies(
                             target.database(),

@@ -6,12 +6,12 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
+import io.ostraka.wire.request.RoutingRequests.GetShardsRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.bson.BsonDocument;
-import org.bson.BsonInt32;
 import org.bson.BsonValue;
 
 /** The shards of the cluster by name: who they are is asked of the config servers when an unknown one is named. */
@@ -68,7 +68,7 @@ public final class Shards {
         operation.awaitLock(refreshing, LONGEST_WAIT_NANOS);
         try {
             Map<ShardId, ReplicaSetClient> now = new TreeMap<>();
-            BsonDocument reply = config.ask(new BsonDocument("_configsvrGetShards", new BsonInt32(1)), operation);
+            BsonDocument reply = config.ask(new GetShardsRequest().toBson(), operation);
             for (BsonValue row : reply.getArray("shards")) {
                 ShardId id = new ShardId(row.asDocument().getString("_id").getValue());
                 String host = row.asDocument().getString("host").getValue();

@@ -12,6 +12,9 @@ import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.router.remote.ConfigServers;
 import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.common.RefreshCounters;
+import io.ostraka.wire.request.RoutingRequests.CreateDatabaseRequest;
+import io.ostraka.wire.request.RoutingRequests.GetDatabaseRequest;
+import io.ostraka.wire.request.RoutingRequests.GetRoutingRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +26,6 @@ import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
-import org.bson.BsonString;
 
 /**
  * The placement of collections, asked of the config servers on demand and kept until somebody says it is stale. A
@@ -68,23 +70,20 @@ public final class RoutingCache {
 
     /** Where a database lives, asked afresh. */
     public Optional<DatabasePlacement> database(String database, Operation operation) {
-        BsonDocument reply = config.ask(new BsonDocument("_configsvrGetDatabase", new BsonString(database)), operation);
+        BsonDocument reply = config.ask(new GetDatabaseRequest(database, false).toBson(), operation);
         return placement(reply);
     }
 
     /** Where a database and its tracked collections live, asked afresh; nothing where there is none. */
     public Optional<DatabaseContents> contents(String database, Operation operation) {
-        BsonDocument reply = config.ask(
-                new BsonDocument("_configsvrGetDatabase", new BsonString(database))
-                        .append("collections", BsonBoolean.TRUE),
-                operation);
+        BsonDocument reply = config.ask(new GetDatabaseRequest(database, true).toBson(), operation);
         return placement(reply).map(found -> DatabaseContents.of(found, reply));
     }
 
     /** Where a database lives; it is made if there is none. */
     public DatabasePlacement createDatabase(String database, Operation operation) {
         BsonDocument reply = config.ask( // asked twice, it is made once
-                new BsonDocument("_configsvrCreateDatabase", new BsonString(database)), operation);
+                new CreateDatabaseRequest(database, Optional.empty()).toBson(), operation);
         forgetDatabase(database);
         return placement(reply).orElseThrow();
     }
@@ -132,8 +131,8 @@ public final class RoutingCache {
     }
 
     private Routing ask(Namespace namespace, Optional<RoutingTable> old, Operation operation) {
-        BsonDocument question = new BsonDocument("_configsvrGetRouting", new BsonString(namespace.toString()));
-        old.ifPresent(table -> question.append("since", table.highest().toRaw().toBson()));
+        BsonDocument question = new GetRoutingRequest(namespace, old.map(RoutingTable::highest)).toBson();
+
         BsonDocument reply = counters.measure(old.isPresent(), () -> config.ask(question, operation));
         Optional<DatabasePlacement> database = placement(reply);
         if (!reply.getBoolean("tracked", BsonBoolean.FALSE).getValue()) {

@@ -12,6 +12,7 @@ import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.request.AggregateRequest;
+import io.ostraka.wire.request.RoutingRequests.GetShardsRequest;
 import io.ostraka.wire.watch.ChangeStreamRequest;
 import io.ostraka.wire.watch.ResumeToken;
 import java.util.ArrayList;
@@ -21,7 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import org.bson.BsonDocument;
-import org.bson.BsonInt32;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 
@@ -75,8 +75,7 @@ public final class OpenStreams {
 
     /** The shards there are, without those that were added after a place: the stream comes to them. */
     private Set<ShardId> shards(ResumeToken start, Operation operation) {
-        BsonDocument reply =
-                services.config().ask(new BsonDocument("_configsvrGetShards", new BsonInt32(1)), operation);
+        BsonDocument reply = services.config().ask(new GetShardsRequest().toBson(), operation);
         Set<ShardId> shards = new HashSet<>();
         for (BsonValue row : reply.getArray("shards")) {
             boolean later = row.asDocument().get("topologyTime") instanceof BsonTimestamp added

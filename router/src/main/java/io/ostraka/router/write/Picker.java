@@ -13,6 +13,7 @@ import io.ostraka.router.gather.ShardAnswer;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.ShardWriteRequests.HasRunRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -97,11 +98,11 @@ public final class Picker {
     }
 
     private static RawDocument hasRun(int place, Operation operation) {
-        return new RawBuilder()
-                .put("_shardsvrHasRun", operation.options().lsid().orElseThrow())
-                .put("number", operation.options().txnNumber().orElseThrow())
-                .put("statement", operation.options().statement(place))
-                .build();
+        return new HasRunRequest(
+                        operation.options().lsid().orElseThrow(),
+                        operation.options().txnNumber().orElseThrow(),
+                        operation.options().statement(place))
+                .toRaw();
     }
 
     private static boolean comesBefore(MergeOrder order, Found one, Found other) {

@@ -46,6 +46,7 @@ import io.ostraka.sharding.config.shards.ShardDrainer;
 import io.ostraka.sharding.config.zones.ZoneCommands;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
+import io.ostraka.sharding.protocol.MembershipRequests.JoinRequest;
 import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.sharding.stats.TransitionCounters;
 import io.ostraka.wire.client.ClusterClient;
@@ -55,6 +56,7 @@ import io.ostraka.wire.command.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -63,7 +65,6 @@ import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonObjectId;
-import org.bson.BsonString;
 import org.bson.types.ObjectId;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -224,9 +225,13 @@ public final class ConfigServer implements AutoCloseable {
     private boolean tell() {
         boolean all = true;
         for (ShardRow shard : services.catalog().shards()) {
-            BsonDocument join =
-                    new BsonDocument("_shardsvrJoin", new BsonString(shard.id().name()));
-            join.putAll(identity());
+            BsonDocument join = new JoinRequest(
+                            shard.id(),
+                            Optional.empty(),
+                            clusterId,
+                            parts.connectionString().get())
+                    .toBson();
+
             try {
                 BsonDocument unused =
                         services.shards().call(shard.id(), join, Deadline.in(parts.clock(), TELLS_MILLIS));
@@ -291,17 +296,10 @@ public final class ConfigServer implements AutoCloseable {
         all.addAll(resharding.all());
         all.add(ChangeCollectionCommand.of(services));
         all.add(CheckMetadataCommand.of(services));
-        AddShardCommand adding = new AddShardCommand(services, this::identity);
+        AddShardCommand adding = new AddShardCommand(services, () -> clusterId, parts.connectionString());
         all.add(adding);
         all.addAll(new DrainCommands(services, new ShardDrainer(services, moves, balancer), adding, transitions).all());
         return all;
-    }
-
-    private BsonDocument identity() {
-        return new BsonDocument("clusterId", new BsonObjectId(clusterId))
-                .append(
-                        "configsvrConnectionString",
-                        new BsonString(parts.connectionString().get()));
     }
 
     /** Stops; what runs stays stored for the next leader. */

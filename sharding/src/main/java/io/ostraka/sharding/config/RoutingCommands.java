@@ -1,8 +1,6 @@
 package io.ostraka.sharding.config;
 
 import io.ostraka.core.placement.ChunkCodec;
-import io.ostraka.core.placement.Namespace;
-import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.CatalogStore;
@@ -15,10 +13,16 @@ import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.ddl.MovePrimary;
 import io.ostraka.sharding.ddl.RenameCollection;
+import io.ostraka.sharding.protocol.MembershipRequests.ConfirmRequest;
+import io.ostraka.sharding.protocol.MembershipRequests.IsChangingRequest;
 import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.RoutingRequests.CreateDatabaseRequest;
+import io.ostraka.wire.request.RoutingRequests.GetDatabaseRequest;
+import io.ostraka.wire.request.RoutingRequests.GetRoutingRequest;
+import io.ostraka.wire.request.RoutingRequests.GetShardsRequest;
+import io.ostraka.wire.request.RoutingRequests.RouterPingRequest;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonArray;
@@ -56,69 +60,39 @@ final class RoutingCommands {
         this.services = services;
     }
 
-    private record RoutingRequest(Namespace namespace, Optional<PlacementVersion> since) {}
-
-    private record CreateRequest(String database, Optional<ShardId> primary) {}
-
-    private record DatabaseRequest(String database, boolean collections) {}
-
-    private record PingRequest(String router, BsonDocument row) {}
-
     List<Command<?>> all() {
         return List.of(
-                InternalCommand.of("_configsvrGetRouting", Needs.Kind.READ, RoutingCommands::routing, this::routing),
+                InternalCommand.of(GetRoutingRequest.NAME, Needs.Kind.READ, GetRoutingRequest::parse, this::routing),
+                InternalCommand.of(GetDatabaseRequest.NAME, Needs.Kind.READ, GetDatabaseRequest::parse, this::database),
                 InternalCommand.of(
-                        "_configsvrGetDatabase",
-                        Needs.Kind.READ,
-                        fields -> new DatabaseRequest(fields.ownString(), fields.bool("collections", false)),
-                        this::database),
-                InternalCommand.of(
-                        "_configsvrCreateDatabase",
-                        Needs.Kind.WRITE,
-                        fields -> new CreateRequest(
-                                fields.ownString(),
-                                fields.string("primaryShard").map(ShardId::new)),
-                        this::create),
-                InternalCommand.of("_configsvrGetShards", Needs.Kind.READ, fields -> 1, this::shards),
-                InternalCommand.of(
-                        "_configsvrRouterPing",
-                        Needs.Kind.WRITE,
-                        fields -> new PingRequest(
-                                fields.ownString(),
-                                fields.requiredDocument("row").toBson()),
-                        this::ping),
-                InternalCommand.of("_configsvrConfirm", Needs.Kind.CONTROL, _ -> 1, (_, _) -> {
+                        CreateDatabaseRequest.NAME, Needs.Kind.WRITE, CreateDatabaseRequest::parse, this::create),
+                InternalCommand.of(GetShardsRequest.NAME, Needs.Kind.READ, GetShardsRequest::parse, this::shards),
+                InternalCommand.of(RouterPingRequest.NAME, Needs.Kind.WRITE, RouterPingRequest::parse, this::ping),
+                InternalCommand.of(ConfirmRequest.NAME, Needs.Kind.CONTROL, ConfirmRequest::parse, (_, _) -> {
                     services.store().confirm();
                     return new BsonDocument();
                 }),
                 InternalCommand.of(
-                        "_configsvrIsChanging",
-                        Needs.Kind.CONTROL,
-                        fields -> Namespace.parse(fields.ownString()),
-                        (namespace, _) -> {
+                        IsChangingRequest.NAME, Needs.Kind.CONTROL, IsChangingRequest::parse, (request, _) -> {
                             // Whoever leads no more knows nothing of the changes that began since.
                             services.store().confirm();
                             return new BsonDocument(
                                     "changing",
-                                    BsonBoolean.valueOf(services.driver().isChanging(namespace)));
+                                    BsonBoolean.valueOf(services.driver().isChanging(request.namespace())));
                         }));
     }
 
-    private static RoutingRequest routing(Fields fields) {
-        return new RoutingRequest(
-                Namespace.parse(fields.ownString()), fields.document("since").map(PlacementVersion::of));
-    }
-
-    private BsonDocument routing(RoutingRequest request, Operation operation) {
+    private BsonDocument routing(GetRoutingRequest request, Operation operation) {
         services.store().checkPresent();
         BsonDocument reply = new BsonDocument();
         services.catalog()
-                .database(request.namespace.database())
+                .database(request.namespace().database())
                 .ifPresent(row -> reply.append("database", brief(row)));
-        Optional<RoutingTable> table = services.catalog().table(request.namespace);
+        Optional<RoutingTable> table = services.catalog().table(request.namespace());
         reply.append("tracked", BsonBoolean.valueOf(table.isPresent()));
         if (table.isEmpty()) {
-            BsonDocument rename = Coordinator.id(RenameCollection.TYPE, request.namespace.toString());
+            BsonDocument rename =
+                    Coordinator.id(RenameCollection.TYPE, request.namespace().toString());
             return reply.append(
                     "renaming",
                     BsonBoolean.valueOf(services.store()
@@ -127,9 +101,9 @@ final class RoutingCommands {
         }
         RoutingTable.Head head = table.get().head();
         boolean full =
-                request.since.isEmpty() || !request.since.get().generation().equals(head.generation());
-        byte[] chunks = ChunkCodec.encode(services.catalog().changedSince(table.get(), request.since));
-        Optional<CollectionRow> row = services.catalog().collection(request.namespace);
+                request.since().isEmpty() || !request.since().get().generation().equals(head.generation());
+        byte[] chunks = ChunkCodec.encode(services.catalog().changedSince(table.get(), request.since()));
+        Optional<CollectionRow> row = services.catalog().collection(request.namespace());
         long chunkBytes = row.map(found -> services.settings().chunkBytes(found))
                 .orElseGet(() -> services.settings().chunkBytes());
         boolean autosplit = services.settings().autosplit() && head.splittable();
@@ -152,16 +126,16 @@ final class RoutingCommands {
                 .append("autosplit", BsonBoolean.valueOf(autosplit));
     }
 
-    private BsonDocument database(DatabaseRequest request, Operation operation) {
+    private BsonDocument database(GetDatabaseRequest request, Operation operation) {
         services.store().checkPresent();
-        Optional<DatabaseRow> found = services.catalog().database(request.database);
+        Optional<DatabaseRow> found = services.catalog().database(request.database());
         BsonDocument reply = new BsonDocument();
         found.ifPresent(row -> reply.append("database", brief(row)));
         // One that was left closed by a move that is no more is open.
-        if (found.filter(DatabaseRow::closed).isPresent() && isMoved(request.database)) {
+        if (found.filter(DatabaseRow::closed).isPresent() && isMoved(request.database())) {
             reply.append("closed", BsonBoolean.TRUE);
         }
-        if (found.isPresent() && request.collections) {
+        if (found.isPresent() && request.collections()) {
             reply.append("collections", tracked(found.get()));
         }
         return reply;
@@ -190,21 +164,21 @@ final class RoutingCommands {
         return new BsonDocument("primary", new BsonString(row.primary().name())).append("version", row.version());
     }
 
-    private BsonDocument create(CreateRequest request, Operation operation) {
-        DatabaseRow row = services.catalog().createDatabase(request.database, request.primary);
+    private BsonDocument create(CreateDatabaseRequest request, Operation operation) {
+        DatabaseRow row = services.catalog().createDatabase(request.database(), request.primaryShard());
         return new BsonDocument("database", brief(row));
     }
 
-    private BsonDocument shards(int one, Operation operation) {
+    private BsonDocument shards(GetShardsRequest request, Operation operation) {
         BsonArray rows = new BsonArray();
         services.catalog().shards().stream().map(ShardRow::document).forEach(rows::add);
         return new BsonDocument("shards", rows)
                 .append("chunkBytes", new BsonInt64(services.settings().chunkBytes()));
     }
 
-    private BsonDocument ping(PingRequest request, Operation operation) {
-        BsonDocument row = new BsonDocument("_id", new BsonString(request.router));
-        row.putAll(request.row);
+    private BsonDocument ping(RouterPingRequest request, Operation operation) {
+        BsonDocument row = new BsonDocument("_id", new BsonString(request.router()));
+        row.putAll(request.row());
         row.put("ping", new BsonDateTime(services.clock().wallMillis()));
         services.store().commit(List.of(new CatalogStore.Change.Put("mongos", row)));
         return new BsonDocument();

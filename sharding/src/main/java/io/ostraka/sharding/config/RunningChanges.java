@@ -6,12 +6,12 @@ import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.ddl.ReshardCollection;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardProgressRequest;
 import io.ostraka.wire.command.Deadline;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
@@ -61,7 +61,7 @@ final class RunningChanges {
                 BsonDocument progress = services.shards()
                         .call(
                                 recipient,
-                                new BsonDocument("_shardsvrReshardProgress", new BsonBinary(plan.id())),
+                                new ReshardProgressRequest(plan.id()).toBson(),
                                 Deadline.in(services.clock(), ANSWERS_MILLIS));
                 seconds.add(progress.getInt64("remainingOperationTimeEstimatedSecs", new BsonInt64(-1))
                         .getValue());

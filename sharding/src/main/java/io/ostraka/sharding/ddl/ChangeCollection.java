@@ -8,6 +8,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.ShapeChanges;
+import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,6 @@ import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonObjectId;
-import org.bson.BsonString;
 
 /**
  * {@code createIndexes}, {@code dropIndexes} and {@code collMod} of a tracked collection: all its owners end alike, or as they
@@ -148,7 +148,11 @@ public final class ChangeCollection extends LinearCoordinator<ChangeCollection.S
             case NEW, DONE -> throw new IllegalStateException(in + " has no effect");
             case SETTLE -> new Effect.SettleMoves("settle", request.namespace);
             case LOOK ->
-                new Effect.CallOwners("look", request.namespace, request.generation, named("_shardsvrShape", request));
+                new Effect.CallOwners(
+                        "look",
+                        request.namespace,
+                        request.generation,
+                        new ShapeRequest(request.namespace(), request.uuid()).toBson());
             case TRY -> call("try", _ -> change.trial());
             case CHANGE -> call("change", shape -> Optional.of(change.order(shape)));
             case UNDO -> call("undo", change::undo);
@@ -164,12 +168,6 @@ public final class ChangeCollection extends LinearCoordinator<ChangeCollection.S
             }
         });
         return new Effect.Call(step, commands);
-    }
-
-    /** The beginning of a command to a shard about the collection. */
-    static BsonDocument named(String command, Request request) {
-        return new BsonDocument(command, new BsonString(request.namespace.toString()))
-                .append("uuid", new BsonBinary(request.uuid));
     }
 
     @Override

@@ -2,10 +2,10 @@ package io.ostraka.sharding.ddl;
 
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.protocol.DdlRequests.DropCollectionRequest;
 import java.util.List;
 import java.util.UUID;
 import org.bson.BsonBinary;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 
@@ -81,18 +81,12 @@ public final class DropCollection extends LinearCoordinator<DropCollection.State
             case NEW, DONE -> throw new IllegalStateException(in + " has no effect");
             case SETTLE -> new Effect.SettleMoves("settle", namespace);
             case FORGET -> new Effect.Forget("forget", namespace, uuid);
-            case DROP ->
-                Effect.Call.toAll(
-                        "drop",
-                        shards.subList(0, shards.size() - 1),
-                        command().append(Effect.UNSEEN, BsonBoolean.TRUE));
-            case TELL -> Effect.Call.toAll("tell", List.of(shards.getLast()), command());
+            case DROP -> Effect.Call.toAll("drop", shards.subList(0, shards.size() - 1), command(/* unseen= */ true));
+            case TELL -> Effect.Call.toAll("tell", List.of(shards.getLast()), command(/* unseen= */ false));
         };
     }
 
-    private BsonDocument command() {
-        return new BsonDocument("_shardsvrDropCollection", new BsonString(namespace.toString()))
-                .append("uuid", new BsonBinary(uuid))
-                .append("tracked", BsonBoolean.TRUE);
+    private BsonDocument command(boolean unseen) {
+        return new DropCollectionRequest(namespace, uuid, /* tracked= */ true, unseen).toBson();
     }
 }

@@ -1,8 +1,8 @@
 package io.ostraka.sharding.ddl;
 
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.protocol.DdlRequests.DropDatabaseRequest;
 import java.util.List;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 
@@ -77,16 +77,12 @@ public final class DropDatabase extends LinearCoordinator<DropDatabase.State> {
             case NEW, DONE -> throw new IllegalStateException(in + " has no effect");
             case COLLECTIONS -> new Effect.ForgetCollections("collections", database);
             case FORGET -> new Effect.ForgetDatabase("forget", database);
-            case DROP ->
-                Effect.Call.toAll(
-                        "drop",
-                        shards.subList(0, shards.size() - 1),
-                        command().append(Effect.UNSEEN, BsonBoolean.TRUE));
-            case TELL -> Effect.Call.toAll("tell", List.of(shards.getLast()), command());
+            case DROP -> Effect.Call.toAll("drop", shards.subList(0, shards.size() - 1), command(/* unseen= */ true));
+            case TELL -> Effect.Call.toAll("tell", List.of(shards.getLast()), command(/* unseen= */ false));
         };
     }
 
-    private BsonDocument command() {
-        return new BsonDocument("_shardsvrDropDatabase", new BsonString(database));
+    private BsonDocument command(boolean unseen) {
+        return new DropDatabaseRequest(database, unseen).toBson();
     }
 }

@@ -33,9 +33,6 @@ public sealed interface Effect {
     record CallOwners(String step, Namespace namespace, Generation generation, BsonDocument command)
             implements Effect {}
 
-    /** The field of commands with which a shard keeps silent towards change streams: another one tells of the change. */
-    String UNSEEN = "unseen";
-
     /** Lets no plan of the mover for this collection stay undecided, and waits until decided ones are finished. */
     record SettleMoves(String step, Namespace namespace) implements Effect {}
 

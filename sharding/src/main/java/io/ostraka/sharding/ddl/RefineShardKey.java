@@ -5,6 +5,8 @@ import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
+import io.ostraka.sharding.protocol.IndexRequests.CheckKeyIndexRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -12,7 +14,6 @@ import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonObjectId;
-import org.bson.BsonString;
 
 /**
  * {@code refineCollectionShardKey}: a longer shard key, for which no document moves.
@@ -117,10 +118,6 @@ public final class RefineShardKey extends LinearCoordinator<RefineShardKey.State
         return new BsonDocument();
     }
 
-    private BsonDocument named(String command) {
-        return new BsonDocument(command, new BsonString(request.namespace.toString()));
-    }
-
     @Override
     Effect effect(State in) {
         return switch (in) {
@@ -129,14 +126,15 @@ public final class RefineShardKey extends LinearCoordinator<RefineShardKey.State
                 Effect.Call.toAll(
                         "check",
                         request.owners,
-                        named("_shardsvrCheckKeyIndex")
-                                .append("key", request.key.toBson())
-                                .append("unique", BsonBoolean.valueOf(request.unique))
-                                .append("enforceUniquenessCheck", BsonBoolean.valueOf(request.checkUniqueness)));
+                        new CheckKeyIndexRequest(
+                                        request.namespace, request.key, request.unique, request.checkUniqueness)
+                                .toBson());
             case SETTLE -> new Effect.SettleMoves("settle", request.namespace);
             case COMMIT ->
                 new Effect.Refine("commit", request.namespace, request.uuid, request.key, request.generation);
-            case LEARN -> Effect.Call.toAll("learn", request.owners, named("_shardsvrRefreshPlacement"));
+            case LEARN ->
+                Effect.Call.toAll(
+                        "learn", request.owners, new RefreshPlacementRequest(request.namespace, false).toBson());
         };
     }
 

@@ -3,6 +3,10 @@ package io.ostraka.sharding.ddl;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.sharding.protocol.DdlRequests.DropCollectionRequest;
+import io.ostraka.sharding.protocol.DdlRequests.RenameCollectionRequest;
+import io.ostraka.sharding.protocol.DdlRequests.ReserveNameRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -187,35 +191,25 @@ public final class RenameCollection extends LinearCoordinator<RenameCollection.S
             case RESERVE -> reserve(reservation.orElseThrow());
             case COMMIT -> new Effect.Rename("commit", from, to, uuid, replaced);
             case RENAME ->
-                Effect.Call.toAll(
-                        "rename",
-                        shards.subList(0, shards.size() - 1),
-                        command().append(Effect.UNSEEN, BsonBoolean.TRUE));
-            case TELL -> Effect.Call.toAll("tell", List.of(shards.getLast()), command());
+                Effect.Call.toAll("rename", shards.subList(0, shards.size() - 1), command(/* unseen= */ true));
+            case TELL -> Effect.Call.toAll("tell", List.of(shards.getLast()), command(/* unseen= */ false));
             case RELEASE -> release(reservation.orElseThrow());
         };
     }
 
-    private BsonDocument command() {
-        BsonDocument command = new BsonDocument("_shardsvrRenameCollection", new BsonString(from.toString()))
-                .append("to", new BsonString(to.toString()))
-                .append("uuid", new BsonBinary(uuid));
-        reservation.ifPresent(name -> command.append("reserved", new BsonBinary(name.uuid)));
-        replaced.ifPresent(old -> command.append("replaced", new BsonBinary(old)));
-        return command;
+    private BsonDocument command(boolean unseen) {
+        return new RenameCollectionRequest(from, to, uuid, reservation.map(Reservation::uuid), replaced, unseen)
+                .toBson();
     }
 
     private Effect reserve(Reservation name) {
-        BsonDocument command = new BsonDocument("_shardsvrReserveName", new BsonString(to.toString()))
-                .append("uuid", new BsonBinary(name.uuid))
-                .append("key", name.key);
+        BsonDocument command = new ReserveNameRequest(to, name.uuid, ShardKey.of(name.key)).toBson();
         return new Effect.Call("reserve", Map.of(name.primary, command));
     }
 
     private Effect release(Reservation name) {
-        BsonDocument command = new BsonDocument("_shardsvrDropCollection", new BsonString(to.toString()))
-                .append("uuid", new BsonBinary(name.uuid))
-                .append(Effect.UNSEEN, BsonBoolean.TRUE);
+        BsonDocument command =
+                new DropCollectionRequest(to, name.uuid, /* tracked= */ false, /* unseen= */ true).toBson();
         return new Effect.Call("release", Map.of(name.primary, command));
     }
 }

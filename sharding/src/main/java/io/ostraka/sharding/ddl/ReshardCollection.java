@@ -11,8 +11,17 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.Reshardings;
+import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
+import io.ostraka.sharding.protocol.ReshardingRequests.BlockedDonor;
+import io.ostraka.sharding.protocol.ReshardingRequests.Donor;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardBlockRequest;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardDecideRequest;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardDonateRequest;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardDrainRequest;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardForgetRequest;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardUnblockRequest;
 import io.ostraka.sharding.stats.CopyCounters;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,11 +29,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
-import org.bson.BsonBinary;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
-import org.bson.BsonInt64;
 import org.bson.BsonString;
 
 /**
@@ -357,16 +363,21 @@ public final class ReshardCollection implements Coordinator {
             case NEW, DONE -> List.of();
             case BEGIN -> List.of(new Effect.BeginResharding(step(), plan));
             case SETTLE -> List.of(new Effect.SettleMoves(step(), plan.namespace()));
-            case DONATE -> toAll(shards, whole("_shardsvrReshardDonate"));
+            case DONATE -> toAll(shards, new ReshardDonateRequest(plan).toBson());
             case CLONE -> List.of(new Effect.WatchResharding(step(), plan, toRecipients()));
-            case BLOCK -> toAll(donorIds(), attempt("_shardsvrReshardBlock").append("millis", new BsonInt64(millis())));
+            case BLOCK -> toAll(donorIds(), new ReshardBlockRequest(plan.id(), attempt, millis()).toBson());
             case DRAIN ->
                 toAll(
                         plan.recipients(),
-                        attempt("_shardsvrReshardDrain")
-                                .append("at", blocked)
-                                .append("millis", new BsonInt64(millis())));
-            case DECIDE -> toAll(donorIds(), attempt("_shardsvrReshardDecide"));
+                        new ReshardDrainRequest(
+                                        plan.id(),
+                                        attempt,
+                                        blocked.stream()
+                                                .map(BlockedDonor::parse)
+                                                .toList(),
+                                        millis())
+                                .toBson());
+            case DECIDE -> toAll(donorIds(), new ReshardDecideRequest(plan.id(), attempt).toBson());
             case COMMIT ->
                 List.of(new Effect.CommitResharding(
                         step(),
@@ -374,23 +385,14 @@ public final class ReshardCollection implements Coordinator {
                         donorIds(),
                         InitialChunks.rows(plan.newUuid(), plan.newGeneration(), plan.key(), plan.parts()),
                         stored(State.RELEASE)));
-            case RELEASE ->
-                toAll(
-                        affected(),
-                        new BsonDocument(
-                                "_shardsvrRefreshPlacement",
-                                new BsonString(plan.namespace().toString())));
-            case UNBLOCK -> toAll(donorIds(), attempt("_shardsvrReshardUnblock"));
+            case RELEASE -> toAll(affected(), new RefreshPlacementRequest(plan.namespace(), false).toBson());
+            case UNBLOCK -> toAll(donorIds(), new ReshardUnblockRequest(plan.id(), attempt).toBson());
             case END ->
                 List.of(new Effect.EndResharding(
                         step(),
                         plan,
                         error.getString("errmsg", new BsonString("")).getValue()));
-            case FORGET, ABORT ->
-                toAll(
-                        shards,
-                        whole("_shardsvrReshardForget")
-                                .append("committed", BsonBoolean.valueOf(state == State.FORGET)));
+            case FORGET, ABORT -> toAll(shards, new ReshardForgetRequest(plan, state == State.FORGET).toBson());
         };
     }
 
@@ -409,14 +411,6 @@ public final class ReshardCollection implements Coordinator {
         return List.of(Effect.Call.toAll(step(), those, command));
     }
 
-    private BsonDocument whole(String command) {
-        return new BsonDocument(command, new BsonString(plan.namespace().toString())).append("plan", plan.toBson());
-    }
-
-    private BsonDocument attempt(String command) {
-        return new BsonDocument(command, new BsonBinary(plan.id())).append("attempt", new BsonInt32(attempt));
-    }
-
     /** What all donors held when they began. */
     private long total(String what) {
         return donors.stream()
@@ -425,26 +419,24 @@ public final class ReshardCollection implements Coordinator {
     }
 
     private Map<ShardId, BsonDocument> toRecipients() {
-        List<BsonDocument> from = new ArrayList<>();
-        donors.forEach(
-                donor -> from.add(new BsonDocument("shard", donor.asDocument().get("shard"))
-                        .append("t0", donor.asDocument().get("t0"))));
+        List<Donor> from = donors.stream().map(Donor::parse).toList();
         Map<ShardId, BsonDocument> commands = new HashMap<>();
         for (ShardId recipient : plan.recipients()) {
-            BsonDocument command = whole("_shardsvrReshardReceive").append("donors", new BsonArray(from));
             long mine = plan.parts().stream()
                     .filter(part -> part.shard().equals(recipient))
                     .count();
-            command.append(
-                            "documents",
-                            new BsonInt64(
-                                    total("documents") * mine / plan.parts().size()))
-                    .append(
-                            "bytes",
-                            new BsonInt64(total("bytes") * mine / plan.parts().size()));
+
             BsonDocument first = donors.getFirst().asDocument();
             commands.put(
-                    recipient, command.append("options", first.get("options")).append("indexes", first.get("indexes")));
+                    recipient,
+                    new ReshardReceiveRequest(
+                                    plan,
+                                    from,
+                                    total("documents") * mine / plan.parts().size(),
+                                    total("bytes") * mine / plan.parts().size(),
+                                    first.getDocument("options"),
+                                    first.getArray("indexes"))
+                            .toBson());
         }
         return commands;
     }

@@ -11,13 +11,15 @@ import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
 import io.ostraka.query.index.ShardedUniqueness;
 import io.ostraka.query.value.Values;
+import io.ostraka.sharding.protocol.DdlRequests.CreateCollectionRequest;
+import io.ostraka.sharding.protocol.IndexRequests.BuildIndexesRequest;
+import io.ostraka.sharding.protocol.IndexRequests.DropShardIndexesRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -82,18 +84,15 @@ sealed interface ShapeChange {
     }
 
     private static BsonDocument drop(ChangeCollection.Request request, List<String> names) {
-        BsonArray array = new BsonArray();
-        names.forEach(name -> array.add(new BsonString(name)));
-        return ChangeCollection.named("_shardsvrDropIndexes", request).append("names", array);
+
+        return new DropShardIndexesRequest(request.namespace(), request.uuid(), names).toBson();
     }
 
     /** {@code createIndexes}. */
     record Create(ChangeCollection.Request request) implements ShapeChange {
         @Override
         public BsonDocument order(BsonDocument shape) {
-            BsonDocument order = ChangeCollection.named("_shardsvrCreateIndexes", request);
-            order.putAll(request.command());
-            return order;
+            return BuildIndexesRequest.wrap(request.namespace(), request.uuid(), request.command());
         }
 
         @Override
@@ -236,9 +235,13 @@ sealed interface ShapeChange {
 
         @Override
         public Optional<BsonDocument> undo(BsonDocument shape) {
-            return Optional.of(ChangeCollection.named("_shardsvrCreateCollection", request)
-                    .append("options", shape.get("options"))
-                    .append("indexes", shape.get("indexes")));
+            return Optional.of(new CreateCollectionRequest(
+                            request.namespace(),
+                            request.uuid(),
+                            shape.getDocument("options"),
+                            shape.getArray("indexes"),
+                            Optional.empty())
+                    .toBson());
         }
     }
 }

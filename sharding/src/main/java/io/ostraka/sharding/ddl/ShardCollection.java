@@ -10,9 +10,13 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ReshardPlan;
+import io.ostraka.sharding.protocol.DdlRequests.CreateCollectionRequest;
+import io.ostraka.sharding.protocol.DdlRequests.PrepareCollectionRequest;
+import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -251,11 +255,13 @@ public final class ShardCollection implements Coordinator {
                 for (ShardId shard : participants()) {
                     commands.put(
                             shard,
-                            named("_shardsvrCreateCollection")
-                                    .append("uuid", prepared.get("uuid"))
-                                    .append("options", prepared.get("options"))
-                                    .append("indexes", prepared.get("indexes"))
-                                    .append("key", request.key.toBson()));
+                            new CreateCollectionRequest(
+                                            request.namespace,
+                                            prepared.getBinary("uuid").asUuid(),
+                                            prepared.getDocument("options"),
+                                            prepared.getArray("indexes"),
+                                            Optional.of(request.key))
+                                    .toBson());
                 }
                 yield List.of(new Effect.Call("participants", commands));
             }
@@ -275,22 +281,20 @@ public final class ShardCollection implements Coordinator {
         return commands;
     }
 
-    private BsonDocument named(String command) {
-        return new BsonDocument(command, new BsonString(request.namespace.toString()));
-    }
-
     private BsonDocument release() {
-        return named("_shardsvrRefreshPlacement").append("release", BsonBoolean.TRUE);
+        return new RefreshPlacementRequest(request.namespace, true).toBson();
     }
 
     private BsonDocument prepareCommand() {
-        return named("_shardsvrPrepareCollection")
-                .append("key", request.key.toBson())
-                .append("unique", BsonBoolean.valueOf(request.unique))
-                .append("implicitlyCreateIndex", BsonBoolean.valueOf(request.implicitlyCreateIndex))
-                .append("enforceUniquenessCheck", BsonBoolean.valueOf(request.enforceUniquenessCheck))
-                .append("simpleCollation", BsonBoolean.valueOf(request.simpleCollation))
-                .append("unsplittable", BsonBoolean.valueOf(request.unsplittable));
+        return new PrepareCollectionRequest(
+                        request.namespace,
+                        request.key,
+                        request.unique,
+                        request.implicitlyCreateIndex,
+                        request.enforceUniquenessCheck,
+                        request.simpleCollation,
+                        request.unsplittable)
+                .toBson();
     }
 
     private UUID uuid() {

@@ -3,6 +3,7 @@ package io.ostraka.sharding.ddl;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -99,10 +100,7 @@ public final class UntrackCollection extends LinearCoordinator<UntrackCollection
             case SETTLE -> new Effect.SettleMoves("settle", namespace);
             case FORGET -> new Effect.Untrack("forget", namespace, uuid, shard);
             case LEARN ->
-                Effect.Call.toAll(
-                        "learn",
-                        List.of(shard),
-                        new BsonDocument("_shardsvrRefreshPlacement", new BsonString(namespace.toString())));
+                Effect.Call.toAll("learn", List.of(shard), new RefreshPlacementRequest(namespace, false).toBson());
         };
     }
 }

@@ -4,6 +4,7 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.loop.Loop;
+import io.ostraka.sharding.protocol.MigrationRequests.SettleMoveRequest;
 import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.StoredRows;
 import java.time.Duration;
@@ -13,9 +14,7 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.bson.BsonBinary;
 import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,8 +60,8 @@ final class AbandonedReceipts implements AutoCloseable {
                 idleSince.remove(plan);
             } else if (now - idleSince.computeIfAbsent(plan, _ -> now)
                     > parts.limits().abandonedMillis() * 1_000_000) {
-                BsonDocument reply = parts.config(new BsonDocument("_configsvrSettleMove", new BsonBinary(plan))
-                        .append("reason", new BsonString("the donor stopped contacting the recipient")));
+                BsonDocument reply = parts.config(
+                        new SettleMoveRequest(plan, "the donor stopped contacting the recipient").toBson());
                 MovePlan.Decision decision =
                         MovePlan.Decision.valueOf(reply.getString("decision").getValue());
                 LogEvent.log(

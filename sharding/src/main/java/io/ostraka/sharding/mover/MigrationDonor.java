@@ -17,6 +17,11 @@ import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.catalog.MovePlan;
+import io.ostraka.sharding.protocol.MigrationRequests.CommitMoveRequest;
+import io.ostraka.sharding.protocol.MigrationRequests.MoveDecisionRequest;
+import io.ostraka.sharding.protocol.MigrationRequests.ReceiveRequest;
+import io.ostraka.sharding.protocol.MigrationRequests.ReceivedRequest;
+import io.ostraka.sharding.protocol.MigrationRequests.SettleMoveRequest;
 import io.ostraka.sharding.shard.KeyIndex;
 import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.StoredRows;
@@ -40,8 +45,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One move on its donor, from the plan to the decision. {@link #run} is the job; pages and rows are served meanwhile by
- * {@link MigrationFeed}.
+ * The donor side of one migration. {@link #run} drives it to a decision while {@link MigrationFeed} serves the
+ * recipient.
  */
 final class MigrationDonor {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationDonor.class);
@@ -126,7 +131,7 @@ final class MigrationDonor {
         Optional<BsonDocument> known = stored();
         if (known.isEmpty()) {
             // Whoever asks may have missed the answer of a job that has ended and left nothing here.
-            MovePlan.Decision decided = decided(parts.config(new BsonDocument("_configsvrMoveDecision", id())));
+            MovePlan.Decision decided = decided(parts.config(new MoveDecisionRequest(plan.id()).toBson()));
             if (decided != MovePlan.Decision.OPEN) {
                 return outcome(decided, "the migration had already finished");
             }
@@ -234,23 +239,23 @@ final class MigrationDonor {
     }
 
     private void startRecipient() {
-        BsonDocument command = new BsonDocument(
-                        "_shardsvrReceive", new BsonString(plan.namespace().toString()))
-                .append("plan", plan.toBson())
-                .append("from", new BsonString(self))
-                .append(
-                        "t0",
-                        new BsonInt64(stored().orElseThrow().getInt64("t0").getValue()));
+        long t0 = stored().orElseThrow().getInt64("t0").getValue();
+        ReceiveRequest request;
         try (View view = parts.member().view()) {
             CollectionEntry entry = view.catalog()
                     .find(plan.uuid())
                     .orElseThrow(
                             () -> NAMESPACE_NOT_FOUND.because("'%s' no longer exists on this shard", plan.namespace()));
             sent = shape(entry);
-            command.putAll(sent);
-            command.append("key", planned(entry).key().toBson());
+            request = new ReceiveRequest(
+                    plan,
+                    self,
+                    t0,
+                    sent.getDocument("options"),
+                    sent.getArray("indexes"),
+                    planned(entry).key());
         }
-        callRecipient(command);
+        callRecipient(request.toBson());
         pull.heard(parts.clock().nanos());
     }
 
@@ -433,9 +438,7 @@ final class MigrationDonor {
         if (decision == MovePlan.Decision.ABORTED) {
             return abort("the config servers recorded an abort");
         }
-        callRecipient(new BsonDocument(
-                        "_shardsvrReceived", new BsonString(plan.namespace().toString()))
-                .append("plan", plan.toBson()));
+        callRecipient(new ReceivedRequest(plan).toBson());
         parts.refresher().refresh(plan.namespace(), parts.operation("moveRange"));
         forget();
         steps.at(MoveSteps.Step.CLEAN);
@@ -455,8 +458,7 @@ final class MigrationDonor {
                         new BsonDocument("cloned", row.get("documents")).append("clonedBytes", row.get("bytes")))
                 .append("movedBy", new BsonString(self));
         try {
-            BsonDocument reply =
-                    parts.config(new BsonDocument("_configsvrCommitMove", id()).append("details", details));
+            BsonDocument reply = parts.config(new CommitMoveRequest(plan.id(), details).toBson());
             return decided(reply);
         } catch (CommandException e) {
             if (e.code() != ErrorCode.NO_SUCH_KEY) {
@@ -473,8 +475,7 @@ final class MigrationDonor {
 
     /** Writers go on; the recipient is told to clean up by the config servers. */
     private Outcome abort(String reason) {
-        BsonDocument reply =
-                parts.config(new BsonDocument("_configsvrSettleMove", id()).append("reason", new BsonString(reason)));
+        BsonDocument reply = parts.config(new SettleMoveRequest(plan.id(), reason).toBson());
         if (decided(reply) == MovePlan.Decision.COMMITTED) {
             return finish();
         }

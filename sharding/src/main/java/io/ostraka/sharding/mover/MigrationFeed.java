@@ -13,10 +13,10 @@ import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
+import io.ostraka.sharding.protocol.MigrationRequests.MoveRowsRequest;
 import io.ostraka.sharding.shard.KeyIndex;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
@@ -30,11 +30,10 @@ import org.bson.BsonBinary;
 import org.bson.BsonValue;
 
 /**
- * What a donor serves to its recipient: pages of documents, each from a fresh View, and the rows of the oplog since T0.
+ * Serves a migration's recipient: batches of documents, each from a new snapshot, and the oplog since the migration
+ * started.
  */
 final class MigrationFeed {
-    /** What a recipient says when it asks for rows. */
-    record RowsRequest(long after, boolean drained, DocumentSum documents) {}
 
     private final MoverParts parts;
     private final MigrationDonor donation;
@@ -127,21 +126,21 @@ final class MigrationFeed {
      * The next rows: {@code {docs: [{d} | {i: _id} ...], sessions: [{} ...], upTo: time, blockedAt: time or -1}}; where only an
      * {@code _id} comes the range has no documents of it but those that follow. The sessions are the records of the retryable writes among them. Waits a little for the first one.
      */
-    RawDocument rows(RowsRequest request, Operation operation) {
+    RawDocument rows(MoveRowsRequest request, Operation operation) {
         Pull pull = donation.pull();
         pull.heard(parts.clock().nanos());
         donation.steps().cloned();
         long blockedAt = pull.blockedAt();
-        if (request.drained && blockedAt >= 0 && request.after >= blockedAt) {
-            pull.drained(request.documents);
+        if (request.drained() && blockedAt >= 0 && request.after() >= blockedAt) {
+            pull.drained(request.documents());
         }
         Deadline poll = operation.deadline().atMost(parts.limits().pollMillis());
-        long from = request.after;
+        long from = request.after();
         while (true) {
             CompletableFuture<Void> told = pull.nextChange();
             OplogBatch batch = batch(from);
             pull.caughtUp(batch.count() < parts.limits().lagRows());
-            boolean mustTell = !request.drained && pull.blockedAt() >= 0 && batch.upTo() >= pull.blockedAt();
+            boolean mustTell = !request.drained() && pull.blockedAt() >= 0 && batch.upTo() >= pull.blockedAt();
             if (batch.count() > 0 || mustTell || poll.hasPassed()) {
                 return batch.finish().put("blockedAt", pull.blockedAt()).build();
             }

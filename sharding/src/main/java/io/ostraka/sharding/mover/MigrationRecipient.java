@@ -19,6 +19,10 @@ import io.ostraka.node.write.CollectionWriter;
 import io.ostraka.node.write.MoverWrite;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.MovePlan;
+import io.ostraka.sharding.protocol.MigrationRequests.MovePageRequest;
+import io.ostraka.sharding.protocol.MigrationRequests.MoveRowsRequest;
+import io.ostraka.sharding.protocol.MigrationRequests.MoveSessionsRequest;
+import io.ostraka.sharding.protocol.MigrationRequests.ReceiveFailedRequest;
 import io.ostraka.sharding.shard.KeyIndex;
 import io.ostraka.sharding.shard.KnownPlacement;
 import io.ostraka.sharding.shard.MoveRows;
@@ -42,8 +46,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One move on its recipient: pulls pages, then rows, until it is told that the range is its own or that the move was
- * given up. The place it has reached is stored with what it applied.
+ * The recipient side of one migration. Clones documents, then applies oplog entries until the migration commits or
+ * aborts. Progress is stored atomically with each batch.
  */
 final class MigrationRecipient {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationRecipient.class);
@@ -65,7 +69,7 @@ final class MigrationRecipient {
     private BsonDocument row;
     private DocumentSum documents = DocumentSum.NONE;
     /** Where the copy of session records is; each job begins anew, since it may be done twice. */
-    private Optional<BsonValue> sessionsAfter = Optional.empty();
+    private Optional<BsonBinary> sessionsAfter = Optional.empty();
 
     private boolean sessionsCopied;
     /** The page after the one that is being applied: there are two in memory at most. */
@@ -228,8 +232,8 @@ final class MigrationRecipient {
                 request.plan.id(),
                 failure.getMessage());
         try {
-            RawDocument ignored = parts.call(
-                    request.donor, new BsonDocument("_shardsvrReceiveFailed", id()).append("error", failure.toReply()));
+            RawDocument ignored =
+                    parts.call(request.donor, new ReceiveFailedRequest(request.plan.id(), failure.toReply()).toBson());
         } catch (CommandException e) {
             LOG.debug("the donor did not hear it: {}", e.getMessage());
         }
@@ -237,12 +241,12 @@ final class MigrationRecipient {
 
     /** Copies the records of retryable writes before the documents they are about; what comes later comes with the rows. */
     private void sessions() {
-        BsonDocument command = new BsonDocument("_shardsvrMoveSessions", id());
-        sessionsAfter.ifPresent(after -> command.append("after", after));
+        BsonDocument command = new MoveSessionsRequest(request.plan.id(), sessionsAfter).toBson();
+
         RawDocument reply = parts.call(request.donor, command, asking);
         SessionIntake.merge(parts, reply, Optional.empty());
         if (reply.find("after") != null) {
-            sessionsAfter = Optional.of(reply.get("after"));
+            sessionsAfter = Optional.of(reply.get("after").asBinary());
         }
         sessionsCopied = reply.get("done").asBoolean().getValue();
     }
@@ -294,19 +298,19 @@ final class MigrationRecipient {
     }
 
     private RawDocument ask(BsonDocument behind) {
-        BsonDocument command = new BsonDocument("_shardsvrMovePage", id());
-        if (behind.containsKey("after")) {
-            command.append("after", behind.get("after"));
-        }
+        BsonDocument command = new MovePageRequest(
+                        request.plan.id(),
+                        Optional.ofNullable(behind.get("after")).map(BsonValue::asBinary))
+                .toBson();
+
         return parts.call(request.donor, command, asking);
     }
 
     private void rows() {
         boolean drained = MigrationRecipientState.of(row) == MigrationRecipientState.DRAINED;
-        BsonDocument command = new BsonDocument("_shardsvrMoveRows", id())
-                .append("after", row.get("upTo"))
-                .append("drained", BsonBoolean.valueOf(drained));
-        RawDocument reply = parts.call(request.donor, documents.putInto(command), asking);
+        BsonDocument command =
+                new MoveRowsRequest(request.plan.id(), row.getInt64("upTo").getValue(), drained, documents).toBson();
+        RawDocument reply = parts.call(request.donor, command, asking);
         List<MoverWrite.Moved> changes = changes(reply);
         long upTo = reply.get("upTo").asInt64().getValue();
         // Before the rows: with them their place is stored, and they are not asked for again.

@@ -3,28 +3,30 @@ package io.ostraka.sharding.mover;
 import static io.ostraka.core.error.ErrorCode.HOST_UNREACHABLE;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
-import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.view.View;
-import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.command.RawCommand;
+import io.ostraka.sharding.protocol.MigrationRequests.AbortReceiveRequest;
+import io.ostraka.sharding.protocol.MigrationRequests.MovePageRequest;
+import io.ostraka.sharding.protocol.MigrationRequests.MoveRangeRequest;
+import io.ostraka.sharding.protocol.MigrationRequests.MoveRowsRequest;
+import io.ostraka.sharding.protocol.MigrationRequests.MoveSessionsRequest;
+import io.ostraka.sharding.protocol.MigrationRequests.ReceiveFailedRequest;
+import io.ostraka.sharding.protocol.MigrationRequests.ReceiveRequest;
+import io.ostraka.sharding.protocol.MigrationRequests.ReceivedRequest;
 import io.ostraka.sharding.shard.KnownPlacement;
 import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.sharding.stats.ShardCounters;
 import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +37,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
-import org.bson.BsonValue;
 
 /**
  * The moves of one shard, out of it and to it, and the commands they need.
@@ -43,9 +44,9 @@ import org.bson.BsonValue;
  * <pre>
  * { _shardsvrMoveRange: "db.coll", plan: {}, toHosts: [host ...] }   →  { decision, reason, steps }   (config → donor)
  * { _shardsvrReceive: "db.coll", plan: {}, from: host, t0, key, options, indexes }  →  { }       (donor → recipient)
- * { _shardsvrMovePage: uuid, after: BinData? }                        →  see DonationFeed        (recipient → donor)
- * { _shardsvrMoveRows: uuid, after: time, drained, documents, bytes } →  see DonationFeed        (recipient → donor)
- * { _shardsvrMoveSessions: uuid, after: BinData? }                    →  see DonationFeed        (recipient → donor)
+ * { _shardsvrMovePage: uuid, after: BinData? }                        →  see MigrationFeed        (recipient → donor)
+ * { _shardsvrMoveRows: uuid, after: time, drained, documents, bytes } →  see MigrationFeed        (recipient → donor)
+ * { _shardsvrMoveSessions: uuid, after: BinData? }                    →  see MigrationFeed        (recipient → donor)
  * { _shardsvrReceiveFailed: uuid, error: {} }                         →  { }                     (recipient → donor)
  * { _shardsvrReceived: "db.coll", plan: {} }                          →  { }                     (donor → recipient)
  * { _shardsvrAbortReceive: "db.coll", plan: {} }                      →  { }                     (config → recipient)
@@ -74,119 +75,61 @@ public final class Mover implements AutoCloseable {
         abandoned.start();
     }
 
-    private record MoveRequest(MovePlan plan, List<String> hosts) {}
-
-    private record PageRequest(UUID plan, Optional<byte[]> after) {}
-
-    private record RowsRequest(UUID plan, MigrationFeed.RowsRequest rows) {}
-
-    private record FailedRequest(UUID plan, BsonDocument error) {}
-
-    private record ReceiveRequest(
-            MovePlan plan, String donor, long t0, ShardKey key, BsonDocument options, List<IndexDefinition> indexes) {}
-
     public List<Command<?>> commands() {
         return List.of(
-                InternalCommand.of(
-                        "_shardsvrMoveRange",
-                        Needs.Kind.CONTROL,
-                        fields -> new MoveRequest(plan(fields), hosts(fields)),
-                        this::move),
-                InternalCommand.of("_shardsvrReceive", Needs.Kind.CONTROL, Mover::receiveRequest, this::receive),
+                InternalCommand.of(MoveRangeRequest.NAME, Needs.Kind.CONTROL, MoveRangeRequest::parse, this::move),
+                InternalCommand.of(ReceiveRequest.NAME, Needs.Kind.CONTROL, ReceiveRequest::parse, this::receive),
                 new RawCommand<>(
-                        "_shardsvrMovePage",
-                        fields -> new PageRequest(
-                                fields.own().asBinary().asUuid(),
-                                fields.value("after")
-                                        .map(after -> after.asBinary().getData())),
-                        (request, _) -> feed(request.plan).page(request.after)),
+                        MovePageRequest.NAME,
+                        MovePageRequest::parse,
+                        (request, _) ->
+                                feed(request.plan()).page(request.after().map(BsonBinary::getData))),
                 new RawCommand<>(
-                        "_shardsvrMoveRows",
-                        fields -> new RowsRequest(
-                                fields.own().asBinary().asUuid(),
-                                new MigrationFeed.RowsRequest(
-                                        fields.wholeNumber("after", 0),
-                                        fields.bool("drained", false),
-                                        new DocumentSum(
-                                                fields.wholeNumber("documents", 0),
-                                                fields.wholeNumber("bytes", 0),
-                                                fields.wholeNumber("hashes", 0)))),
-                        (request, operation) -> feed(request.plan).rows(request.rows, operation)),
+                        MoveRowsRequest.NAME,
+                        MoveRowsRequest::parse,
+                        (request, operation) -> feed(request.plan()).rows(request, operation)),
                 new RawCommand<>(
-                        "_shardsvrMoveSessions",
-                        fields -> new PageRequest(
-                                fields.own().asBinary().asUuid(),
-                                fields.value("after")
-                                        .map(after -> after.asBinary().getData())),
-                        (request, _) -> feed(request.plan).sessions(request.after.map(RecordId::of))),
+                        MoveSessionsRequest.NAME,
+                        MoveSessionsRequest::parse,
+                        (request, _) -> feed(request.plan()).sessions(request.afterRecord())),
                 InternalCommand.of(
-                        "_shardsvrReceiveFailed",
-                        Needs.Kind.CONTROL,
-                        fields -> new FailedRequest(
-                                fields.own().asBinary().asUuid(),
-                                fields.requiredDocument("error").toBson()),
-                        this::failed),
+                        ReceiveFailedRequest.NAME, Needs.Kind.CONTROL, ReceiveFailedRequest::parse, this::failed),
                 InternalCommand.of(
-                        "_shardsvrReceived",
+                        ReceivedRequest.NAME,
                         Needs.Kind.CONTROL,
-                        Mover::plan,
-                        (plan, operation) -> received(plan.id(), operation)),
+                        ReceivedRequest::parse,
+                        (request, operation) -> received(request.plan().id(), operation)),
                 InternalCommand.of(
-                        "_shardsvrAbortReceive",
+                        AbortReceiveRequest.NAME,
                         Needs.Kind.CONTROL,
-                        Mover::plan,
-                        (plan, operation) -> abortReceive(plan.id(), operation)));
-    }
-
-    private static MovePlan plan(Fields fields) {
-        return MovePlan.of(fields.requiredDocument("plan").toBson());
-    }
-
-    private static List<String> hosts(Fields fields) {
-        return fields.array("toHosts").stream()
-                .map(host -> host.asString().getValue())
-                .toList();
-    }
-
-    private static ReceiveRequest receiveRequest(Fields fields) {
-        List<IndexDefinition> indexes = new ArrayList<>();
-        for (BsonValue index : fields.array("indexes")) {
-            indexes.add(IndexDefinition.parse(RawDocument.of(index.asDocument()))
-                    .assignHash(ShardKey.of(fields.requiredDocument("key").toBson())));
-        }
-        return new ReceiveRequest(
-                plan(fields),
-                fields.requiredString("from"),
-                fields.wholeNumber("t0", 0),
-                ShardKey.of(fields.requiredDocument("key").toBson()),
-                fields.requiredDocument("options").toBson(),
-                indexes);
+                        AbortReceiveRequest::parse,
+                        (request, operation) -> abortReceive(request.plan().id(), operation)));
     }
 
     private static KeyRange range(ShardKey key, MovePlan plan) {
         return new KeyRange(key.encodeBound(plan.min()), key.encodeBound(plan.max()));
     }
 
-    private BsonDocument move(MoveRequest request, Operation operation) {
+    private BsonDocument move(MoveRangeRequest request, Operation operation) {
         CompletableFuture<MigrationDonor.Outcome> outcome =
-                running.computeIfAbsent(request.plan.id(), _ -> start(request));
+                running.computeIfAbsent(request.plan().id(), _ -> start(request));
         MigrationDonor.Outcome ended = operation.await(outcome);
         return new BsonDocument("decision", new BsonString(ended.decision().name()))
                 .append("reason", new BsonString(ended.reason()))
                 .append("steps", ended.steps());
     }
 
-    private CompletableFuture<MigrationDonor.Outcome> start(MoveRequest request) {
+    private CompletableFuture<MigrationDonor.Outcome> start(MoveRangeRequest request) {
         CompletableFuture<MigrationDonor.Outcome> outcome = new CompletableFuture<>();
-        Thread ignored = Thread.ofVirtual().name("move " + request.plan.id()).start(() -> {
+        Thread ignored = Thread.ofVirtual().name("move " + request.plan().id()).start(() -> {
             try {
                 outcome.complete(run(donation(request)));
             } catch (RuntimeException e) {
                 outcome.completeExceptionally(e);
             } finally {
                 // In this order: the next job of the plan may begin as soon as this one is not running.
-                donations.remove(request.plan.id());
-                running.remove(request.plan.id(), outcome);
+                donations.remove(request.plan().id());
+                running.remove(request.plan().id(), outcome);
             }
         });
         return outcome;
@@ -216,12 +159,12 @@ public final class Mover implements AutoCloseable {
     }
 
     /** A job that was begun goes on whatever has become of the collection: what it has stored here must be taken back. */
-    private MigrationDonor donation(MoveRequest request) {
-        MovePlan plan = request.plan;
+    private MigrationDonor donation(MoveRangeRequest request) {
+        MovePlan plan = request.plan();
         KeyRange range =
                 stored(MoveRows.DONATIONS, plan.id()).map(MoveRows::range).orElseGet(() -> planned(plan));
         String self = parts.member().settings().address().get();
-        MigrationDonor donation = new MigrationDonor(parts, plan, range, request.hosts, self);
+        MigrationDonor donation = new MigrationDonor(parts, plan, range, request.toHosts(), self);
         donations.put(plan.id(), donation);
         return donation;
     }
@@ -250,8 +193,8 @@ public final class Mover implements AutoCloseable {
         return donation;
     }
 
-    private BsonDocument failed(FailedRequest request, Operation operation) {
-        donation(request.plan).pull().failed(CommandException.fromReply(request.error));
+    private BsonDocument failed(ReceiveFailedRequest request, Operation operation) {
+        donation(request.plan()).pull().failed(CommandException.fromReply(request.error()));
         return new BsonDocument();
     }
 
@@ -259,9 +202,9 @@ public final class Mover implements AutoCloseable {
     private BsonDocument receive(ReceiveRequest request, Operation operation) {
         operation.awaitLock(receiving, parts.limits().callMillis() * 1_000_000);
         try {
-            MigrationRecipient running = receipts.get(request.plan.id());
+            MigrationRecipient running = receipts.get(request.plan().id());
             if (running == null || !running.isRunning()) {
-                stopReceiving(request.plan.id());
+                stopReceiving(request.plan().id());
                 begin(request);
             }
             return new BsonDocument();
@@ -274,15 +217,15 @@ public final class Mover implements AutoCloseable {
         MigrationRecipient receipt = new MigrationRecipient(
                 parts,
                 new MigrationRecipient.Request(
-                        request.plan,
-                        range(request.key, request.plan),
-                        request.key,
-                        request.donor,
-                        request.t0,
-                        request.options,
-                        request.indexes));
+                        request.plan(),
+                        range(request.key(), request.plan()),
+                        request.key(),
+                        request.from(),
+                        request.t0(),
+                        request.options(),
+                        request.indexDefinitions()));
         receipt.prepare();
-        receipts.put(request.plan.id(), receipt);
+        receipts.put(request.plan().id(), receipt);
         parts.counters().increment(ShardCount.RECEIPTS_STARTED);
         receipt.start();
     }

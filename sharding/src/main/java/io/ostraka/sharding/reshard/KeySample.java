@@ -2,14 +2,12 @@ package io.ostraka.sharding.reshard;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
-import io.ostraka.core.placement.Namespace;
-import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardSampleRequest;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
-import io.ostraka.wire.command.Fields;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -22,31 +20,22 @@ import org.bson.BsonInt64;
  * ...]}}. Of a small collection all of them.
  */
 final class KeySample {
-    /** @param count of keys, at the most */
-    record Request(Namespace namespace, ShardKey key, int count) {
-        static Request of(Fields fields) {
-            return new Request(
-                    Namespace.parse(fields.ownString()),
-                    ShardKey.of(fields.requiredDocument("key").toBson()),
-                    (int) fields.wholeNumber("count", 1));
-        }
-    }
 
     /** Places looked at for one key, at the most. */
     private static final int ATTEMPTS = 20;
 
     private KeySample() {}
 
-    static BsonDocument of(MoverParts parts, Request request) {
+    static BsonDocument of(MoverParts parts, ReshardSampleRequest request) {
         BsonArray keys = new BsonArray();
         long documents = 0;
         try (View view = parts.member().view()) {
-            Optional<CollectionEntry> entry = view.find(request.namespace);
+            Optional<CollectionEntry> entry = view.find(request.namespace());
             if (entry.isPresent()) {
                 documents = view.totals(entry.get()).owned();
                 RecordStore store = new RecordStore(entry.get().ident());
                 try (Rows rows = view.records(entry.get())) {
-                    if (documents <= request.count) {
+                    if (documents <= request.count()) {
                         for (boolean on = rows.first(); on; on = rows.next()) {
                             take(request, entry.get(), rows, keys);
                         }
@@ -54,7 +43,7 @@ final class KeySample {
                         long last = RecordStore.recordId(rows.key()).number();
                         Set<RecordId> taken = new HashSet<>();
                         // Many may be left behind by moves, and are not taken.
-                        for (int i = 0; i < ATTEMPTS * request.count && keys.size() < request.count; i++) {
+                        for (int i = 0; i < ATTEMPTS * request.count() && keys.size() < request.count(); i++) {
                             long at = 1
                                     + Math.floorMod(
                                             parts.member().settings().ids().random(), last);
@@ -70,10 +59,10 @@ final class KeySample {
         return new BsonDocument("documents", new BsonInt64(documents)).append("keys", keys);
     }
 
-    private static void take(Request request, CollectionEntry entry, Rows rows, BsonArray keys) {
+    private static void take(ReshardSampleRequest request, CollectionEntry entry, Rows rows, BsonArray keys) {
         RawDocument document = RawDocument.of(rows.value());
         if (View.owns(entry, document)) {
-            keys.add(request.key.boundOf(document));
+            keys.add(request.key().boundOf(document));
         }
     }
 }

@@ -9,9 +9,8 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Bell;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
-import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
 import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Rows;
@@ -40,25 +39,8 @@ final class ReshardReceipt implements ReshardStream.Owner {
     /** {@code _id}s of two documents that are kept in mind; more are too many to be passing ones. */
     private static final int SHARED_MAX = 10_000;
 
-    /** @param t0 the cluster time rows are followed from */
-    record Donor(ShardId shard, long t0) {}
-
-    /**
-     * What the config servers send with their request.
-     *
-     * @param documents that will come, about
-     * @param bytes the same
-     */
-    record Request(
-            ReshardPlan plan,
-            List<Donor> donors,
-            BsonDocument options,
-            List<IndexDefinition> indexes,
-            long documents,
-            long bytes) {}
-
     private final MoverParts parts;
-    private final Request request;
+    private final ReshardReceiveRequest request;
     private final List<ReshardStream> streams = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private final Bell bell = new Bell();
@@ -71,16 +53,16 @@ final class ReshardReceipt implements ReshardStream.Owner {
     private volatile boolean stopped;
     private final long began;
 
-    ReshardReceipt(MoverParts parts, ShardClients peers, Request request, ShardId self) {
+    ReshardReceipt(MoverParts parts, ShardClients peers, ReshardReceiveRequest request, ShardId self) {
         this.parts = parts;
         this.request = request;
         this.began = parts.clock().nanos();
-        for (int place = 0; place < request.donors.size(); place++) {
+        for (int place = 0; place < request.donors().size(); place++) {
             streams.add(new ReshardStream(parts, peers, request, place, self, this));
         }
     }
 
-    Request request() {
+    ReshardReceiveRequest request() {
         return request;
     }
 
@@ -97,13 +79,13 @@ final class ReshardReceipt implements ReshardStream.Owner {
         boolean cloned = streams.stream().allMatch(ReshardStream::isCloned);
         double seconds = (parts.clock().nanos() - began) / 1e9;
         long bytes = sum(CopyCounts::bytes);
-        long left = cloned ? 0 : Math.max(0, request.bytes - bytes);
+        long left = cloned ? 0 : Math.max(0, request.bytes() - bytes);
         long remaining = left == 0 ? 0 : bytes == 0 ? -1 : Math.round(left / (bytes / Math.max(seconds, 1e-3)));
         return new BsonDocument("recipientState", new BsonString(cloned ? "applying" : "cloning"))
                 .append("remainingOperationTimeEstimatedSecs", new BsonInt64(remaining))
-                .append("approxDocumentsToCopy", new BsonInt64(request.documents))
+                .append("approxDocumentsToCopy", new BsonInt64(request.documents()))
                 .append("documentsCopied", new BsonInt64(sum(CopyCounts::documents)))
-                .append("approxBytesToCopy", new BsonInt64(request.bytes))
+                .append("approxBytesToCopy", new BsonInt64(request.bytes()))
                 .append("bytesCopied", new BsonInt64(bytes))
                 .append("insertsApplied", new BsonInt64(sum(CopyCounts::inserts)))
                 .append("updatesApplied", new BsonInt64(sum(CopyCounts::updates)))
@@ -113,10 +95,10 @@ final class ReshardReceipt implements ReshardStream.Owner {
     /** Begins, or goes on where another leader was. */
     void start() {
         streams.forEach(stream -> threads.add(Thread.ofVirtual()
-                .name("reshard " + request.plan.id() + " from " + stream.donor())
+                .name("reshard " + request.plan().id() + " from " + stream.donor())
                 .start(stream)));
         threads.add(Thread.ofVirtual()
-                .name("reshard " + request.plan.id() + " looks for equal ids")
+                .name("reshard " + request.plan().id() + " looks for equal ids")
                 .start(this::look));
     }
 
@@ -137,7 +119,7 @@ final class ReshardReceipt implements ReshardStream.Owner {
 
     private void findShared() {
         try (View view = parts.member().view()) {
-            CollectionEntry entry = view.catalog().get(request.plan.hidden());
+            CollectionEntry entry = view.catalog().get(request.plan().hidden());
             byte[] before = new byte[0];
             try (Rows rows = view.entries(entry.idIndex())) {
                 for (boolean on = rows.first(); on && !stopped; on = rows.next()) {
@@ -236,7 +218,7 @@ final class ReshardReceipt implements ReshardStream.Owner {
         ReshardStream any = streams.getFirst();
         boolean unused = shared.removeIf(id -> !any.isShared(id));
         if (shared.size() > most) {
-            throw sameId(request.plan.namespace(), shared.iterator().next());
+            throw sameId(request.plan().namespace(), shared.iterator().next());
         }
     }
 

@@ -13,12 +13,15 @@ import io.ostraka.node.write.CollectionWriter;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardingIsOpenRequest;
 import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.sharding.shard.ReshardRows;
 import io.ostraka.sharding.shard.ShardIdentity;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.RoutingRequests.GetShardsRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +32,6 @@ import java.util.function.Supplier;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
-import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonValue;
@@ -65,7 +67,7 @@ final class ReshardRecipient implements AutoCloseable {
      *
      * @return {@code {caughtUp, documents, bytes}}
      */
-    BsonDocument receive(ReshardReceipt.Request request, Operation operation) {
+    BsonDocument receive(ReshardReceiveRequest request, Operation operation) {
         ReshardReceipt receipt = receipts.get(request.plan().id());
         if (receipt == null || !receipt.isRunning()) {
             receipt = begin(request, operation);
@@ -103,7 +105,7 @@ final class ReshardRecipient implements AutoCloseable {
                 .toList();
     }
 
-    private ReshardReceipt begin(ReshardReceipt.Request request, Operation operation) {
+    private ReshardReceipt begin(ReshardReceiveRequest request, Operation operation) {
         ReshardPlan plan = request.plan();
         operation.awaitLock(beginning, BEGINNING_NANOS);
         try {
@@ -112,10 +114,7 @@ final class ReshardRecipient implements AutoCloseable {
                 return other;
             }
             // A request that was on its way for long must not begin what has ended.
-            if (!parts.config(new BsonDocument(
-                                    "_configsvrReshardingIsOpen",
-                                    new BsonString(plan.namespace().toString()))
-                            .append("plan", plan.toBson()))
+            if (!parts.config(new ReshardingIsOpenRequest(plan).toBson())
                     .getBoolean("open")
                     .getValue()) {
                 throw RESHARD_COLLECTION_ABORTED.because("The resharding of '%s' has ended", plan.namespace());
@@ -136,15 +135,14 @@ final class ReshardRecipient implements AutoCloseable {
     /** The shards at the addresses the config servers know. */
     private ShardClients peers() {
         Map<ShardId, List<String>> hosts = new ConcurrentHashMap<>();
-        for (BsonValue shard : parts.config(new BsonDocument("_configsvrGetShards", new BsonInt32(1)))
-                .getArray("shards")) {
+        for (BsonValue shard : parts.config(new GetShardsRequest().toBson()).getArray("shards")) {
             ShardRow row = ShardRow.of(shard.asDocument());
             hosts.put(row.id(), row.hosts());
         }
         return new ShardClients(parts.client(), shard -> hosts.getOrDefault(shard, List.of()));
     }
 
-    private void make(ReshardReceipt.Request request, Operation operation) {
+    private void make(ReshardReceiveRequest request, Operation operation) {
         ReshardPlan plan = request.plan();
         Optional<CollectionEntry> left = parts.member()
                 .views()
@@ -161,7 +159,7 @@ final class ReshardRecipient implements AutoCloseable {
                         new CollectionWriter.Definition(
                                 Optional.of(plan.newUuid()),
                                 request.options(),
-                                request.indexes(),
+                                request.indexDefinitions(),
                                 Optional.of(Ownership.of(plan.key(), plan.versionBefore(), KeyRanges.NONE))),
                         operation);
         parts.member().transact(List.of(ReshardRows.RECIPIENTS), List.of(), operation, evaluation -> {

@@ -10,6 +10,11 @@ import io.ostraka.node.write.CopyWrite;
 import io.ostraka.sharding.loop.Pause;
 import io.ostraka.sharding.mover.MoverParts;
 import io.ostraka.sharding.mover.SessionIntake;
+import io.ostraka.sharding.protocol.ReshardingRequests.Donor;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardPageRequest;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardRowsRequest;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardSessionsRequest;
 import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.sharding.shard.ReshardRows;
 import io.ostraka.sharding.shard.StoredRows;
@@ -25,7 +30,6 @@ import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
-import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,8 +60,8 @@ final class ReshardStream implements Runnable {
 
     private final MoverParts parts;
     private final ShardClients peers;
-    private final ReshardReceipt.Request request;
-    private final ReshardReceipt.Donor donor;
+    private final ReshardReceiveRequest request;
+    private final Donor donor;
     private final ShardId self;
     private final Owner owner;
     private final CopyWrite copies;
@@ -66,7 +70,7 @@ final class ReshardStream implements Runnable {
     private final boolean resumed;
     private BsonDocument progress;
     /** Where the copy of session records is; each stream begins anew, since it may be done twice. */
-    private Optional<BsonValue> sessionsAfter = Optional.empty();
+    private Optional<BsonBinary> sessionsAfter = Optional.empty();
 
     private boolean sessionsCopied;
     private volatile long upTo = -1;
@@ -75,12 +79,7 @@ final class ReshardStream implements Runnable {
 
     /** @param place of the donor among all donors */
     ReshardStream(
-            MoverParts parts,
-            ShardClients peers,
-            ReshardReceipt.Request request,
-            int place,
-            ShardId self,
-            Owner owner) {
+            MoverParts parts, ShardClients peers, ReshardReceiveRequest request, int place, ShardId self, Owner owner) {
         pause = new Pause(parts.clock());
         this.parts = parts;
         this.peers = peers;
@@ -177,28 +176,30 @@ final class ReshardStream implements Runnable {
         }
     }
 
-    private RawDocument ask(String command, Optional<BsonValue> after) {
-        BsonDocument body = new BsonDocument(
-                        command, new BsonBinary(request.plan().id()))
-                .append("to", new BsonString(self.name()));
-        after.ifPresent(place -> body.append("after", place));
+    private RawDocument ask(BsonDocument body) {
         Operation operation = Operation.ofProcess(
-                command, "admin", Deadline.in(parts.clock(), parts.limits().callMillis()));
+                body.getFirstKey(),
+                "admin",
+                Deadline.in(parts.clock(), parts.limits().callMillis()));
         return peers.call(donor.shard(), "admin", RawDocument.of(body), operation);
     }
 
     private void sessions() {
-        RawDocument reply = ask("_shardsvrReshardSessions", sessionsAfter);
+        RawDocument reply = ask(new ReshardSessionsRequest(request.plan().id(), self, sessionsAfter).toBson());
         SessionIntake.merge(parts, reply, Optional.of(request.plan().newUuid()));
         if (reply.find("after") != null) {
-            sessionsAfter = Optional.of(reply.get("after"));
+            sessionsAfter = Optional.of(reply.get("after").asBinary());
         }
         sessionsCopied = reply.get("done").asBoolean().getValue();
     }
 
     private void page() {
         long began = parts.clock().nanos();
-        RawDocument reply = ask("_shardsvrReshardPage", Optional.ofNullable(progress.get("after")));
+        RawDocument reply = ask(new ReshardPageRequest(
+                        request.plan().id(),
+                        self,
+                        Optional.ofNullable(progress.get("after")).map(BsonValue::asBinary))
+                .toBson());
         BsonDocument next = progress.clone();
         if (reply.find("after") != null) {
             next.put("after", reply.get("after"));
@@ -211,7 +212,9 @@ final class ReshardStream implements Runnable {
     }
 
     private void rows() {
-        RawDocument reply = ask("_shardsvrReshardRows", Optional.of(progress.get("upTo")));
+        RawDocument reply = ask(new ReshardRowsRequest(
+                        request.plan().id(), self, progress.getInt64("upTo").getValue())
+                .toBson());
         List<CopyWrite.Copied> changes = changes(reply, CopyWrite.Copied.Put::new);
         // Before the rows: with them their place is stored, and they are not asked for again.
         SessionIntake.merge(parts, reply, Optional.of(request.plan().newUuid()));

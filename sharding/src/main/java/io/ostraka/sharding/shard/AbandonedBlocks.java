@@ -8,6 +8,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.Member;
 import io.ostraka.sharding.loop.Loop;
+import io.ostraka.sharding.protocol.MembershipRequests.IsChangingRequest;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
 import java.time.Duration;
@@ -17,7 +18,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,9 +79,7 @@ public final class AbandonedBlocks implements AutoCloseable {
         Namespace namespace = entry.namespace();
         // Before the question: whoever begins a change after the answer asks for the block anew.
         Optional<Long> request = preparation.latest(namespace);
-        BsonDocument reply = config.call(
-                new BsonDocument("_configsvrIsChanging", new BsonString(namespace.toString())),
-                Deadline.in(clock, CALL_MILLIS));
+        BsonDocument reply = config.call(new IsChangingRequest(namespace).toBson(), Deadline.in(clock, CALL_MILLIS));
         if (reply.getBoolean("changing").getValue()) {
             return;
         }

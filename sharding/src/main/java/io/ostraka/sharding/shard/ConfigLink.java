@@ -3,6 +3,7 @@ package io.ostraka.sharding.shard;
 import static io.ostraka.core.error.ErrorCode.SHARDING_STATE_NOT_INITIALIZED;
 
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.protocol.MembershipRequests.ConfirmRequest;
 import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.command.ClusterTimeSource;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
-import org.bson.BsonInt32;
 import org.bson.BsonTimestamp;
 
 /** A shard's way to the config servers. */
@@ -60,7 +60,7 @@ public final class ConfigLink {
      */
     public BsonDocument call(BsonDocument command, Deadline deadline) {
         if (!confirmed) {
-            BsonDocument unused = heard(new BsonDocument("_configsvrConfirm", new BsonInt32(1)), deadline);
+            BsonDocument unused = heard(new ConfirmRequest().toBson(), deadline);
             confirmed = true;
         }
         return heard(command, deadline);

@@ -1,10 +1,10 @@
 package io.ostraka.sharding.shard;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.member.Member;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Needs;
+import io.ostraka.wire.request.ShardWriteRequests.HasRunRequest;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 
@@ -15,19 +15,17 @@ import org.bson.BsonDocument;
  * <pre>{ _shardsvrHasRun: lsid, number: txnNumber, statement: stmtId }  →  { ran: b }</pre>
  */
 public final class HasRunCommand {
-    private record Request(RawDocument lsid, long number, int statement) {}
 
     private HasRunCommand() {}
 
     public static Command<?> of(Member member) {
         return InternalCommand.of(
-                "_shardsvrHasRun",
+                HasRunRequest.NAME,
                 Needs.Kind.WRITE,
-                fields -> new Request(fields.requiredDocument("_shardsvrHasRun"), fields.wholeNumber("number", 0), (int)
-                        fields.wholeNumber("statement", 0)),
+                HasRunRequest::parse,
                 (request, operation) -> new BsonDocument(
                         "ran",
-                        BsonBoolean.valueOf(
-                                member.sessions().hasRun(request.lsid, request.number, request.statement, operation))));
+                        BsonBoolean.valueOf(member.sessions()
+                                .hasRun(request.lsid(), request.number(), request.statement(), operation))));
     }
 }

@@ -4,10 +4,8 @@ import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
@@ -15,11 +13,25 @@ import io.ostraka.node.write.CollectionWriter;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.command.InternalCommand;
+import io.ostraka.sharding.protocol.ChunkRequests.DataSizesRequest;
+import io.ostraka.sharding.protocol.DdlRequests.CreateCollectionRequest;
+import io.ostraka.sharding.protocol.DdlRequests.DropCollectionRequest;
+import io.ostraka.sharding.protocol.DdlRequests.DropDatabaseRequest;
+import io.ostraka.sharding.protocol.DdlRequests.DropEmptiedRequest;
+import io.ostraka.sharding.protocol.DdlRequests.LeaveDatabaseRequest;
+import io.ostraka.sharding.protocol.DdlRequests.PrepareCollectionRequest;
+import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
+import io.ostraka.sharding.protocol.DdlRequests.RenameCollectionRequest;
+import io.ostraka.sharding.protocol.DdlRequests.ReserveNameRequest;
+import io.ostraka.sharding.protocol.DdlRequests.UntrackedRequest;
+import io.ostraka.sharding.protocol.IndexRequests.CheckKeyIndexRequest;
+import io.ostraka.sharding.protocol.MembershipRequests.CleanUpRequest;
+import io.ostraka.sharding.protocol.MembershipRequests.DropLeftRequest;
+import io.ostraka.sharding.protocol.MembershipRequests.JoinRequest;
 import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
-import java.util.ArrayList;
+import io.ostraka.wire.request.ShardWriteRequests.CreateLikeRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -28,7 +40,6 @@ import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
-import org.bson.BsonValue;
 
 /**
  * What the config servers ask of a shard about collections.
@@ -59,7 +70,6 @@ import org.bson.BsonValue;
  * With {@code unseen} change streams skip what it does: one shard, the last, tells of it.
  */
 public final class PlacementCommands {
-    private static final String UNSEEN = "unseen";
 
     private final Member member;
     private final PlacementRefresher refresher;
@@ -90,157 +100,45 @@ public final class PlacementCommands {
         this.identities = identities;
     }
 
-    private record PrepareRequest(
-            Namespace namespace, SupportingIndex index, boolean simpleCollation, boolean unsplittable) {
-        void checkCollation(CollectionEntry entry) {
-            if (!unsplittable) {
-                index.checkCollation(entry, simpleCollation);
-            }
-        }
-    }
-
-    /** @param key by which the collection is about to be sharded, if it is */
-    private record CreateRequest(
-            Namespace namespace,
-            UUID uuid,
-            BsonDocument options,
-            List<IndexDefinition> indexes,
-            Optional<ShardKey> key) {}
-
-    private record ReserveRequest(Namespace namespace, UUID uuid, ShardKey key) {}
-
-    private record LikeRequest(Namespace namespace, Namespace like) {}
-
-    private record NamedRequest(
-            Namespace namespace,
-            UUID uuid,
-            Optional<Namespace> to,
-            Optional<UUID> reserved,
-            Optional<UUID> replaced,
-            boolean unseen) {}
-
-    private record JoinRequest(ShardIdentity identity, boolean onlyAsk) {}
-
-    private record UntrackedRequest(String database, List<BsonValue> tracked) {}
-
-    /** @param closed whether no collection is made in it meanwhile; answered when those that were being made are there */
-    private record LeaveRequest(String database, Optional<BsonDocument> version) {}
-
-    private record DatabaseRequest(String database, boolean unseen) {}
-
-    private record RefreshRequest(Namespace namespace, boolean release) {}
-
     public List<Command<?>> all() {
         return List.of(
+                InternalCommand.of(JoinRequest.NAME, Needs.Kind.WRITE, JoinRequest::parse, this::join),
                 InternalCommand.of(
-                        "_shardsvrJoin",
+                        PrepareCollectionRequest.NAME,
                         Needs.Kind.WRITE,
-                        fields -> new JoinRequest(
-                                new ShardIdentity(
-                                        new ShardId(fields.ownString()),
-                                        fields.requiredValue("clusterId")
-                                                .asObjectId()
-                                                .getValue(),
-                                        fields.requiredString("configsvrConnectionString")),
-                                fields.bool("onlyAsk", false)),
-                        this::join),
+                        PrepareCollectionRequest::parse,
+                        this::prepare),
                 InternalCommand.of(
-                        "_shardsvrPrepareCollection", Needs.Kind.WRITE, PlacementCommands::prepare, this::prepare),
+                        CheckKeyIndexRequest.NAME, Needs.Kind.WRITE, CheckKeyIndexRequest::parse, this::checkIndex),
                 InternalCommand.of(
-                        "_shardsvrCheckKeyIndex", Needs.Kind.WRITE, PlacementCommands::prepare, this::checkIndex),
+                        CreateCollectionRequest.NAME, Needs.Kind.WRITE, CreateCollectionRequest::parse, this::create),
                 InternalCommand.of(
-                        "_shardsvrCreateCollection", Needs.Kind.WRITE, PlacementCommands::create, this::create),
+                        RefreshPlacementRequest.NAME, Needs.Kind.WRITE, RefreshPlacementRequest::parse, this::refresh),
                 InternalCommand.of(
-                        "_shardsvrRefreshPlacement",
+                        DropCollectionRequest.NAME, Needs.Kind.WRITE, DropCollectionRequest::parse, this::drop),
+                InternalCommand.of(ReserveNameRequest.NAME, Needs.Kind.WRITE, ReserveNameRequest::parse, this::reserve),
+                InternalCommand.of(
+                        RenameCollectionRequest.NAME, Needs.Kind.WRITE, RenameCollectionRequest::parse, this::rename),
+                InternalCommand.of(
+                        DropDatabaseRequest.NAME, Needs.Kind.WRITE, DropDatabaseRequest::parse, this::dropDatabase),
+                InternalCommand.of(DataSizesRequest.NAME, Needs.Kind.READ, DataSizesRequest::parse, this::sizes),
+                InternalCommand.of(
+                        LeaveDatabaseRequest.NAME, Needs.Kind.WRITE, LeaveDatabaseRequest::parse, this::leave),
+                InternalCommand.of(
+                        CreateLikeRequest.NAME, Needs.Kind.WRITE, CreateLikeRequest::parse, this::createLike),
+                InternalCommand.of(UntrackedRequest.NAME, Needs.Kind.WRITE, UntrackedRequest::parse, this::untracked),
+                InternalCommand.of(
+                        DropEmptiedRequest.NAME,
                         Needs.Kind.WRITE,
-                        fields ->
-                                new RefreshRequest(Namespace.parse(fields.ownString()), fields.bool("release", false)),
-                        this::refresh),
-                InternalCommand.of("_shardsvrDropCollection", Needs.Kind.WRITE, PlacementCommands::named, this::drop),
-                InternalCommand.of(
-                        "_shardsvrReserveName",
-                        Needs.Kind.WRITE,
-                        fields -> new ReserveRequest(
-                                Namespace.parse(fields.ownString()),
-                                fields.requiredValue("uuid").asBinary().asUuid(),
-                                ShardKey.of(fields.requiredDocument("key").toBson())),
-                        this::reserve),
-                InternalCommand.of(
-                        "_shardsvrRenameCollection", Needs.Kind.WRITE, PlacementCommands::named, this::rename),
-                InternalCommand.of(
-                        "_shardsvrDropDatabase",
-                        Needs.Kind.WRITE,
-                        fields -> new DatabaseRequest(fields.ownString(), fields.bool(UNSEEN, false)),
-                        this::dropDatabase),
-                InternalCommand.of("_shardsvrDataSizes", Needs.Kind.READ, _ -> 1, this::sizes),
-                InternalCommand.of(
-                        "_shardsvrLeaveDatabase",
-                        Needs.Kind.WRITE,
-                        fields -> new LeaveRequest(
-                                fields.ownString(), fields.document("version").map(RawDocument::toBson)),
-                        this::leave),
-                InternalCommand.of(
-                        "_shardsvrCreateLike",
-                        Needs.Kind.WRITE,
-                        fields -> new LikeRequest(
-                                Namespace.parse(fields.ownString()), Namespace.parse(fields.requiredString("like"))),
-                        this::createLike),
-                InternalCommand.of(
-                        "_shardsvrUntracked",
-                        Needs.Kind.WRITE,
-                        fields -> new UntrackedRequest(fields.ownString(), fields.array("tracked")),
-                        this::untracked),
-                InternalCommand.of(
-                        "_shardsvrDropEmptied",
-                        Needs.Kind.WRITE,
-                        PlacementCommands::named,
-                        (request, operation) -> dropEmptied(request.namespace, request.uuid, operation)),
-                InternalCommand.of("_shardsvrCleanUp", Needs.Kind.CONTROL, _ -> 1, this::cleanUp),
-                InternalCommand.of("_shardsvrDropLeft", Needs.Kind.WRITE, _ -> 1, this::dropLeft));
-    }
-
-    private static PrepareRequest prepare(Fields fields) {
-        Namespace namespace = Namespace.parse(fields.ownString());
-        return new PrepareRequest(
-                namespace,
-                new SupportingIndex(
-                        namespace,
-                        ShardKey.of(fields.requiredDocument("key").toBson()),
-                        fields.bool("unique", false),
-                        fields.bool("implicitlyCreateIndex", true),
-                        fields.bool("enforceUniquenessCheck", true)),
-                fields.bool("simpleCollation", true),
-                fields.bool("unsplittable", false));
-    }
-
-    private static CreateRequest create(Fields fields) {
-        Optional<ShardKey> key = fields.document("key").map(stored -> ShardKey.of(stored.toBson()));
-        List<IndexDefinition> indexes = new ArrayList<>();
-        for (BsonValue index : fields.array("indexes")) {
-            IndexDefinition definition = IndexDefinition.parse(RawDocument.of(index.asDocument()));
-            indexes.add(key.map(definition::assignHash).orElse(definition));
-        }
-        return new CreateRequest(
-                Namespace.parse(fields.ownString()),
-                fields.requiredValue("uuid").asBinary().asUuid(),
-                fields.requiredDocument("options").toBson(),
-                indexes,
-                key);
-    }
-
-    private static NamedRequest named(Fields fields) {
-        fields.value("tracked");
-        return new NamedRequest(
-                Namespace.parse(fields.ownString()),
-                fields.requiredValue("uuid").asBinary().asUuid(),
-                fields.string("to").map(Namespace::parse),
-                fields.value("reserved").map(uuid -> uuid.asBinary().asUuid()),
-                fields.value("replaced").map(uuid -> uuid.asBinary().asUuid()),
-                fields.bool(UNSEEN, false));
+                        DropEmptiedRequest::parse,
+                        (request, operation) -> dropEmptied(request.namespace(), request.uuid(), operation)),
+                InternalCommand.of(CleanUpRequest.NAME, Needs.Kind.CONTROL, CleanUpRequest::parse, this::cleanUp),
+                InternalCommand.of(DropLeftRequest.NAME, Needs.Kind.WRITE, DropLeftRequest::parse, this::dropLeft));
     }
 
     private BsonDocument join(JoinRequest request, Operation operation) {
-        ShardIdentity identity = request.identity;
+        ShardIdentity identity =
+                new ShardIdentity(request.shard(), request.clusterId(), request.configsvrConnectionString());
         Optional<ShardIdentity> mine = identities.get();
         if (mine.isPresent()) {
             boolean same = mine.get().shard().equals(identity.shard())
@@ -251,7 +149,7 @@ public final class PlacementCommands {
                         mine.get().shard(), mine.get().clusterId().toHexString());
             }
         }
-        if (!request.onlyAsk && !mine.equals(Optional.of(identity))) {
+        if (!request.onlyAsk().orElse(false) && !mine.equals(Optional.of(identity))) {
             identities.put(identity, operation);
         }
         BsonArray databases = new BsonArray();
@@ -263,67 +161,81 @@ public final class PlacementCommands {
         return new BsonDocument("databases", databases);
     }
 
-    private BsonDocument prepare(PrepareRequest request, Operation operation) {
-        member.views().catalog().find(request.namespace).ifPresent(request::checkCollation);
-        return preparation.prepare(request.index, request.unsplittable, operation);
+    private BsonDocument prepare(PrepareCollectionRequest request, Operation operation) {
+        SupportingIndex index = new SupportingIndex(
+                request.namespace(),
+                request.key(),
+                request.unique(),
+                request.implicitlyCreateIndex(),
+                request.enforceUniquenessCheck());
+        if (!request.unsplittable()) {
+            member.views()
+                    .catalog()
+                    .find(request.namespace())
+                    .ifPresent(entry -> index.checkCollation(entry, request.simpleCollation()));
+        }
+        return preparation.prepare(index, request.unsplittable(), operation);
     }
 
     /** Whether the collection has what another key needs. Only what a client could not make is made: the index of defaults. */
-    private BsonDocument checkIndex(PrepareRequest request, Operation operation) {
-        preparation.makeIndexOfDefaults(request.index, operation);
-        CollectionEntry entry = member.views().catalog().get(request.namespace);
-        if (!request.index.missing(Optional.of(entry), false).isEmpty()) {
-            throw INVALID_OPTIONS.because(
-                    "'%s' has no index for the shard key %s", request.namespace, request.index.key());
+    private BsonDocument checkIndex(CheckKeyIndexRequest request, Operation operation) {
+        SupportingIndex index = new SupportingIndex(
+                request.namespace(), request.key(), request.unique(), true, request.enforceUniquenessCheck());
+        preparation.makeIndexOfDefaults(index, operation);
+        CollectionEntry entry = member.views().catalog().get(request.namespace());
+        if (!index.missing(Optional.of(entry), false).isEmpty()) {
+            throw INVALID_OPTIONS.because("'%s' has no index for the shard key %s", request.namespace(), index.key());
         }
         return new BsonDocument();
     }
 
-    private BsonDocument create(CreateRequest request, Operation operation) {
+    private BsonDocument create(CreateCollectionRequest request, Operation operation) {
+        List<IndexDefinition> indexes = request.indexDefinitions();
         // An empty collection of another life may be left from a change that was stopped.
         Optional<UUID> other = member.views()
                 .catalog()
-                .find(request.namespace)
+                .find(request.namespace())
                 .map(CollectionEntry::uuid)
-                .filter(uuid -> !uuid.equals(request.uuid));
-        if (other.isPresent() && !dropUnused(request.namespace, other.get(), true, operation)) {
+                .filter(uuid -> !uuid.equals(request.uuid()));
+        if (other.isPresent() && !dropUnused(request.namespace(), other.get(), true, operation)) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
                     "Shard '%s' already has a different collection named '%s' that is in use",
-                    identities.get().map(ShardIdentity::shard).orElse(ShardId.CONFIG), request.namespace);
+                    identities.get().map(ShardIdentity::shard).orElse(ShardId.CONFIG), request.namespace());
         }
-        if (request.key.isPresent()) {
-            long unused = preparation.begin(request.namespace);
+        if (request.key().isPresent()) {
+            long unused = preparation.begin(request.namespace());
         }
         CollectionWriter.Definition definition = new CollectionWriter.Definition(
-                Optional.of(request.uuid),
-                request.options,
-                request.indexes,
-                request.key.map(CollectionPreparation::blocked));
-        boolean made = member.unseenCollections().createAlike(request.namespace, definition, operation);
-        if (!made && !request.indexes.isEmpty()) {
+                Optional.of(request.uuid()),
+                request.options(),
+                indexes,
+                request.key().map(CollectionPreparation::blocked));
+        boolean made = member.unseenCollections().createAlike(request.namespace(), definition, operation);
+        if (!made && !indexes.isEmpty()) {
             // Left from a time when all of it was given away: the collection may have got indexes since.
-            var ignored = member.unseenIndexes().create(request.namespace, request.indexes, operation);
+            var ignored = member.unseenIndexes().create(request.namespace(), indexes, operation);
         }
-        if (!made && request.key.isPresent()) {
-            preparation.participate(request.namespace, request.uuid, request.key.get(), operation);
+        if (!made && request.key().isPresent()) {
+            preparation.participate(
+                    request.namespace(), request.uuid(), request.key().get(), operation);
         }
         return new BsonDocument();
     }
 
-    private BsonDocument refresh(RefreshRequest request, Operation operation) {
+    private BsonDocument refresh(RefreshPlacementRequest request, Operation operation) {
         if (operation.options().comment().orElse(null) instanceof BsonDocument event) {
             // Logged before writes resume, so that the shardCollection event precedes theirs.
             member.transact(List.of(), List.of(), operation, evaluation -> {
-                evaluation.noop(request.namespace, event);
+                evaluation.noop(request.namespace(), event);
                 return null;
             });
         }
-        if (request.release) {
-            preparation.end(request.namespace);
+        if (request.release()) {
+            preparation.end(request.namespace());
         }
-        KnownPlacement ignored = request.release
-                ? refresher.refreshAndRelease(request.namespace, operation)
-                : refresher.refresh(request.namespace, operation);
+        KnownPlacement ignored = request.release()
+                ? refresher.refreshAndRelease(request.namespace(), operation)
+                : refresher.refresh(request.namespace(), operation);
         return new BsonDocument();
     }
 
@@ -335,46 +247,48 @@ public final class PlacementCommands {
                 .orElse(false);
     }
 
-    private BsonDocument drop(NamedRequest request, Operation operation) {
-        if (isHere(request.namespace, request.uuid)) {
-            boolean ignored = writer(request.unseen).drop(request.namespace, request.uuid, operation);
+    private BsonDocument drop(DropCollectionRequest request, Operation operation) {
+        if (isHere(request.namespace(), request.uuid())) {
+            boolean ignored = writer(request.unseen()).drop(request.namespace(), request.uuid(), operation);
         }
-        preparation.end(request.namespace);
-        refresher.forget(request.namespace);
+        preparation.end(request.namespace());
+        refresher.forget(request.namespace());
         return new BsonDocument();
     }
 
-    private BsonDocument reserve(ReserveRequest request, Operation operation) {
-        preparation.reserve(request.namespace, request.uuid, request.key, operation);
+    private BsonDocument reserve(ReserveNameRequest request, Operation operation) {
+        preparation.reserve(request.namespace(), request.uuid(), request.key(), operation);
         return new BsonDocument();
     }
 
-    private BsonDocument rename(NamedRequest request, Operation operation) {
-        Namespace to = request.to.orElseThrow();
-        if (isHere(request.namespace, request.uuid)) {
+    private BsonDocument rename(RenameCollectionRequest request, Operation operation) {
+        Namespace to = request.to();
+        if (isHere(request.namespace(), request.uuid())) {
             // What has the name here is reserved for this, or the client wants it dropped.
-            writer(request.unseen).rename(request.namespace, to, true, operation);
-        } else if (request.replaced.filter(old -> isHere(to, old)).isPresent()) {
-            boolean ignored = writer(request.unseen).drop(to, request.replaced.get(), operation);
+            writer(request.unseen()).rename(request.namespace(), to, true, operation);
+        } else if (request.replaced().filter(old -> isHere(to, old)).isPresent()) {
+            boolean ignored =
+                    writer(request.unseen()).drop(to, request.replaced().get(), operation);
         }
         Optional<UUID> other = member.views()
                 .catalog()
                 .find(to)
                 .map(CollectionEntry::uuid)
-                .filter(found -> !found.equals(request.uuid) && !request.reserved.equals(Optional.of(found)));
-        refresher.forget(request.namespace);
+                .filter(found ->
+                        !found.equals(request.uuid()) && !request.reserved().equals(Optional.of(found)));
+        refresher.forget(request.namespace());
         refresher.forget(to);
         boolean hasName = refresher
                 .refreshAndRelease(to, operation)
                 .table()
-                .filter(table -> table.head().uuid().equals(request.uuid))
+                .filter(table -> table.head().uuid().equals(request.uuid()))
                 .isPresent();
         if (hasName && other.isPresent()) {
             // A target that was not sharded, on a shard that has nothing of the collection which takes its place.
             boolean ignored = member.unseenCollections().drop(to, other.get(), operation);
         }
         // Only now, so that nobody who knows the old placement can make a collection of the name.
-        request.reserved.ifPresent(uuid -> preparation.release(to, uuid, operation));
+        request.reserved().ifPresent(uuid -> preparation.release(to, uuid, operation));
         return new BsonDocument();
     }
 
@@ -382,48 +296,47 @@ public final class PlacementCommands {
         return unseen ? member.unseenCollections() : member.collections();
     }
 
-    private BsonDocument dropDatabase(DatabaseRequest request, Operation operation) {
-        String database = request.database;
+    private BsonDocument dropDatabase(DropDatabaseRequest request, Operation operation) {
+        String database = request.database();
         for (CollectionEntry entry : member.views().catalog().ofDatabase(database)) {
             refresher.forget(entry.namespace());
         }
         guard.forget(database);
-        int ignored = writer(request.unseen).dropDatabase(database, operation);
-        if (!request.unseen) {
+        int ignored = writer(request.unseen()).dropDatabase(database, operation);
+        if (!request.unseen()) {
             member.collections().databaseDropped(database, operation);
         }
         return new BsonDocument();
     }
 
-    private BsonDocument leave(LeaveRequest request, Operation operation) {
-        if (request.version.isPresent()) {
-            guard.leave(request.database, request.version.get());
+    private BsonDocument leave(LeaveDatabaseRequest request, Operation operation) {
+        if (request.version().isPresent()) {
+            guard.leave(request.database(), request.version().get());
         } else {
-            guard.forget(request.database);
+            guard.forget(request.database());
         }
-        member.collections().awaitMade(request.database, operation);
+        member.collections().awaitMade(request.database(), operation);
         return new BsonDocument();
     }
 
     /** For {@code $out}: where it is written, to be renamed when it is whole. */
-    private BsonDocument createLike(LikeRequest request, Operation operation) {
-        guard.arrive(operation, request.like);
-        member.collections().createLike(request.namespace, request.like, operation);
+    private BsonDocument createLike(CreateLikeRequest request, Operation operation) {
+        guard.arrive(operation, request.like());
+        member.collections().createLike(request.namespace(), request.like(), operation);
         return new BsonDocument();
     }
 
     private BsonDocument untracked(UntrackedRequest request, Operation operation) {
-        for (CollectionEntry entry : member.views().catalog().ofDatabase(request.database)) {
+        for (CollectionEntry entry : member.views().catalog().ofDatabase(request.database())) {
             if (entry.ownership().isPresent()
-                    && !request.tracked.contains(
-                            new BsonString(entry.namespace().toString()))) {
+                    && !request.tracked().contains(entry.namespace().toString())) {
                 // It was tracked, and who should have told this shard that it is no more may be gone.
                 KnownPlacement unused = refresher.refresh(entry.namespace(), operation);
             }
         }
         BsonArray collections = new BsonArray();
         BsonArray views = new BsonArray();
-        for (CollectionEntry entry : member.views().catalog().ofDatabase(request.database)) {
+        for (CollectionEntry entry : member.views().catalog().ofDatabase(request.database())) {
             BsonDocument row = new BsonDocument(
                             "ns", new BsonString(entry.namespace().toString()))
                     .append("uuid", new BsonBinary(entry.uuid()));
@@ -481,7 +394,7 @@ public final class PlacementCommands {
         });
     }
 
-    private BsonDocument cleanUp(int one, Operation operation) {
+    private BsonDocument cleanUp(CleanUpRequest request, Operation operation) {
         long ranges = deleter.finishAll();
         try (View view = member.view()) {
             int reshardings = StoredRows.all(view, ReshardRows.DONORS).size()
@@ -497,7 +410,7 @@ public final class PlacementCommands {
         }
     }
 
-    private BsonDocument dropLeft(int one, Operation operation) {
+    private BsonDocument dropLeft(DropLeftRequest request, Operation operation) {
         for (CollectionEntry entry : member.views().catalog().all()) {
             if (!List.of("admin", "config", "local").contains(entry.namespace().database())) {
                 BsonDocument unused = dropEmptied(entry.namespace(), entry.uuid(), operation);
@@ -506,7 +419,7 @@ public final class PlacementCommands {
         return new BsonDocument();
     }
 
-    private BsonDocument sizes(int one, Operation operation) {
+    private BsonDocument sizes(DataSizesRequest request, Operation operation) {
         BsonDocument bytes = new BsonDocument();
         BsonArray withoutKeyIndex = new BsonArray();
         try (View view = member.view()) {

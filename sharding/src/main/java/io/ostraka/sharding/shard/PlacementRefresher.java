@@ -19,6 +19,7 @@ import io.ostraka.sharding.state.MigrationDonorState;
 import io.ostraka.sharding.state.MigrationRecipientState;
 import io.ostraka.wire.command.Operation;
 import io.ostraka.wire.common.RefreshCounters;
+import io.ostraka.wire.request.RoutingRequests.GetRoutingRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +29,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -117,9 +117,8 @@ public final class PlacementRefresher {
         operation.awaitLock(lock, LONGEST_WAIT_NANOS);
         try {
             Optional<RoutingTable> before = known(namespace).flatMap(KnownPlacement::table);
-            BsonDocument command = new BsonDocument("_configsvrGetRouting", new BsonString(namespace.toString()));
-            before.ifPresent(
-                    table -> command.append("since", table.highest().toRaw().toBson()));
+            BsonDocument command = new GetRoutingRequest(namespace, before.map(RoutingTable::highest)).toBson();
+
             BsonDocument reply = counters.measure(before.isPresent(), () -> config.ask(command, operation));
             if (reply.isNumber("clusterChunkBytes")) {
                 clusterChunkBytes = reply.getNumber("clusterChunkBytes").longValue();

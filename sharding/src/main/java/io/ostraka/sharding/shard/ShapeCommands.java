@@ -2,7 +2,6 @@ package io.ostraka.sharding.shard;
 
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
@@ -11,9 +10,11 @@ import io.ostraka.node.member.Member;
 import io.ostraka.node.write.IndexWriter;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.command.InternalCommand;
+import io.ostraka.sharding.protocol.IndexRequests.BuildIndexesRequest;
+import io.ostraka.sharding.protocol.IndexRequests.DropShardIndexesRequest;
+import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Deadline;
-import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
 import java.util.List;
@@ -45,20 +46,8 @@ public final class ShapeCommands {
     /** How long an answer is kept waiting for the end of a build. */
     private static final long ANSWER_NANOS = 1_000_000_000L;
 
-    private record Request(Namespace namespace, UUID uuid) {
-        static Request of(Fields fields) {
-            return new Request(
-                    Namespace.parse(fields.ownString()),
-                    fields.requiredValue("uuid").asBinary().asUuid());
-        }
-    }
-
-    private record CreateRequest(Request of, List<RawDocument> indexes) {}
-
-    private record DropRequest(Request of, List<String> names) {}
-
     private final Member member;
-    private final Map<CreateRequest, CompletableFuture<IndexWriter.Created>> builds = new ConcurrentHashMap<>();
+    private final Map<BuildIndexesRequest, CompletableFuture<IndexWriter.Created>> builds = new ConcurrentHashMap<>();
 
     public ShapeCommands(Member member) {
         this.member = member;
@@ -66,35 +55,26 @@ public final class ShapeCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of("_shardsvrShape", Needs.Kind.READ, Request::of, this::shape),
+                InternalCommand.of(ShapeRequest.NAME, Needs.Kind.READ, ShapeRequest::parse, this::shape),
                 InternalCommand.of(
-                        "_shardsvrCreateIndexes", Needs.Kind.WRITE, ShapeCommands::creation, this::createIndexes),
+                        BuildIndexesRequest.NAME, Needs.Kind.WRITE, BuildIndexesRequest::parse, this::createIndexes),
                 InternalCommand.of(
-                        "_shardsvrDropIndexes",
+                        DropShardIndexesRequest.NAME,
                         Needs.Kind.WRITE,
-                        fields -> new DropRequest(
-                                Request.of(fields),
-                                fields.array("names").stream()
-                                        .map(name -> name.asString().getValue())
-                                        .toList()),
+                        DropShardIndexesRequest::parse,
                         this::dropIndexes));
     }
 
-    private static CreateRequest creation(Fields fields) {
-        fields.ignoreUnknown(); // what a client sent, for who looks at $currentOp
-        return new CreateRequest(Request.of(fields), fields.documents("indexes").orElseThrow());
-    }
-
-    private CollectionEntry entry(Request request) {
+    private CollectionEntry entry(Namespace namespace, UUID uuid) {
         return member.views()
                 .catalog()
-                .find(request.namespace)
-                .filter(found -> found.uuid().equals(request.uuid))
-                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("'%s' does not exist on this shard", request.namespace));
+                .find(namespace)
+                .filter(found -> found.uuid().equals(uuid))
+                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("'%s' does not exist on this shard", namespace));
     }
 
-    private BsonDocument shape(Request request, Operation operation) {
-        CollectionEntry entry = entry(request);
+    private BsonDocument shape(ShapeRequest request, Operation operation) {
+        CollectionEntry entry = entry(request.namespace(), request.uuid());
         BsonArray ready = new BsonArray();
         BsonArray building = new BsonArray();
         for (IndexEntry index : entry.indexes()) {
@@ -109,7 +89,7 @@ public final class ShapeCommands {
                 .append("building", building);
     }
 
-    private BsonDocument createIndexes(CreateRequest request, Operation operation) {
+    private BsonDocument createIndexes(BuildIndexesRequest request, Operation operation) {
         CompletableFuture<IndexWriter.Created> build = builds.computeIfAbsent(request, this::begin);
         try {
             if (!operation.waitFor(build, ANSWER_NANOS)) {
@@ -130,18 +110,18 @@ public final class ShapeCommands {
         }
     }
 
-    private CompletableFuture<IndexWriter.Created> begin(CreateRequest request) {
+    private CompletableFuture<IndexWriter.Created> begin(BuildIndexesRequest request) {
         Operation operation = member.internal(
                 "createIndexes", Deadline.never(member.settings().clock()));
         CompletableFuture<IndexWriter.Created> end = new CompletableFuture<>();
         Thread unused = Thread.ofVirtual()
-                .name("build indexes of " + request.of.namespace)
+                .name("build indexes of " + request.namespace())
                 .start(() -> {
                     try {
-                        CollectionEntry entry = entry(request.of);
+                        CollectionEntry entry = entry(request.namespace(), request.uuid());
                         List<IndexDefinition> definitions =
-                                IndexSpecs.resolve(member, entry.namespace(), request.indexes);
-                        end.complete(member.indexes().create(request.of.namespace, definitions, operation));
+                                IndexSpecs.resolve(member, entry.namespace(), request.indexes());
+                        end.complete(member.indexes().create(request.namespace(), definitions, operation));
                     } catch (RuntimeException failed) {
                         end.completeExceptionally(failed);
                     }
@@ -149,8 +129,8 @@ public final class ShapeCommands {
         return end;
     }
 
-    private BsonDocument dropIndexes(DropRequest request, Operation operation) {
-        int before = member.indexes().dropPresent(request.of.namespace, request.of.uuid, request.names, operation);
+    private BsonDocument dropIndexes(DropShardIndexesRequest request, Operation operation) {
+        int before = member.indexes().dropPresent(request.namespace(), request.uuid(), request.names(), operation);
         return new BsonDocument("nIndexesWas", new BsonInt32(before));
     }
 }

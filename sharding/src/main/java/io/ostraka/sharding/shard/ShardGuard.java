@@ -20,6 +20,7 @@ import io.ostraka.sharding.loop.ClientLoad;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.sharding.stats.ShardCounters;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.RoutingRequests.GetDatabaseRequest;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -282,8 +283,7 @@ public final class ShardGuard implements PlacementGuard {
             return;
         }
         long before = forgotten();
-        BsonDocument reply =
-                parts().config().ask(new BsonDocument("_configsvrGetDatabase", new BsonString(database)), operation);
+        BsonDocument reply = parts().config().ask(new GetDatabaseRequest(database, false).toBson(), operation);
         BsonDocument row = reply.getDocument("database", new BsonDocument());
         String primary = row.getString("primary", new BsonString("")).getValue();
         boolean mine = parts().identity()

@@ -14,6 +14,7 @@ import io.ostraka.node.view.View;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.consistency.LocalCollection;
+import io.ostraka.sharding.protocol.MembershipRequests.LocalCatalogRequest;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
@@ -77,10 +78,14 @@ public final class ShardStateCommands {
                         this::namespace,
                         this::clean),
                 new Asked<>("shardingState", Needs.admin("shardingState", Needs.Kind.READ), _ -> 1, this::state),
-                InternalCommand.of("_shardsvrLocalCatalog", Needs.Kind.READ, Fields::ownString, this::local));
+                InternalCommand.of(
+                        LocalCatalogRequest.NAME,
+                        Needs.Kind.READ,
+                        LocalCatalogRequest::parse,
+                        (request, _) -> local(request.database())));
     }
 
-    private BsonDocument local(String database, Operation operation) {
+    private BsonDocument local(String database) {
         BsonArray collections = new BsonArray();
         try (View view = member.view()) {
             Set<UUID> cleaning = StoredRows.all(view, MoveRows.RANGE_DELETIONS).stream()

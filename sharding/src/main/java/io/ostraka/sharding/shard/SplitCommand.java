@@ -2,7 +2,6 @@ package io.ostraka.sharding.shard;
 
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
@@ -11,6 +10,8 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.command.InternalCommand;
+import io.ostraka.sharding.protocol.ChunkRequests.ChunkSizesRequest;
+import io.ostraka.sharding.protocol.ChunkRequests.SplitPointsRequest;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
@@ -29,23 +30,18 @@ import org.bson.BsonInt64;
  * </pre>
  */
 public final class SplitCommand {
-    private record Request(Namespace namespace, BsonDocument min, BsonDocument max, long bytes, boolean fromTop) {}
 
     private SplitCommand() {}
 
     /** {@code { _shardsvrChunkSizes: ns, ranges: [{min, max} ...] }  →  { bytes: [n ...] }}, counted by the key's index. */
     public static Command<?> sizes(Member member) {
         return InternalCommand.of(
-                "_shardsvrChunkSizes",
-                Needs.Kind.READ,
-                fields -> new SizesRequest(Namespace.parse(fields.ownString()), fields.requiredDocuments("ranges")),
-                (request, operation) -> {
+                ChunkSizesRequest.NAME, Needs.Kind.READ, ChunkSizesRequest::parse, (request, operation) -> {
                     BsonArray bytes = new BsonArray();
                     try (View view = member.view()) {
-                        CollectionEntry entry = view.catalog().get(request.namespace);
-                        ShardKey key = key(member, request.namespace);
-                        for (RawDocument each : request.ranges) {
-                            BsonDocument range = each.toBson();
+                        CollectionEntry entry = view.catalog().get(request.namespace());
+                        ShardKey key = key(member, request.namespace());
+                        for (BsonDocument range : request.ranges()) {
                             KeyRange keys = new KeyRange(
                                     key.encodeBound(range.getDocument("min")),
                                     key.encodeBound(range.getDocument("max")));
@@ -56,8 +52,6 @@ public final class SplitCommand {
                     return new BsonDocument("bytes", bytes);
                 });
     }
-
-    private record SizesRequest(Namespace namespace, List<RawDocument> ranges) {}
 
     private static ShardKey key(Member member, Namespace namespace) {
         return member.views()
@@ -71,41 +65,35 @@ public final class SplitCommand {
 
     public static Command<?> of(Splitter splitter, Member member) {
         return InternalCommand.of(
-                "_shardsvrSplitPoints",
-                Needs.Kind.READ,
-                fields -> {
-                    fields.value("median");
-                    return new Request(
-                            Namespace.parse(fields.ownString()),
-                            fields.requiredDocument("min").toBson(),
-                            fields.requiredDocument("max").toBson(),
-                            fields.wholeNumber("bytes", 0),
-                            fields.bool("fromTop", false));
-                },
-                (request, operation) -> {
-                    ShardKey key = key(member, request.namespace);
-                    KeyRange range = new KeyRange(key.encodeBound(request.min), key.encodeBound(request.max));
+                SplitPointsRequest.NAME, Needs.Kind.READ, SplitPointsRequest::parse, (request, operation) -> {
+                    ShardKey key = key(member, request.namespace());
+                    KeyRange range = new KeyRange(key.encodeBound(request.min()), key.encodeBound(request.max()));
                     BsonArray points = new BsonArray();
-                    if (request.bytes > 0) {
+                    if (request.bytes() > 0) {
                         try (View view = member.view()) {
-                            CollectionEntry entry = view.catalog().get(request.namespace);
+                            CollectionEntry entry = view.catalog().get(request.namespace());
                             points.addAll(part(view, entry, key, range, request, operation));
                         }
                         return new BsonDocument("points", points);
                     }
-                    splitter.median(request.namespace, key, range, operation).ifPresent(points::add);
+                    splitter.median(request.namespace(), key, range, operation).ifPresent(points::add);
                     return new BsonDocument("points", points);
                 });
     }
 
     private static List<BsonDocument> part(
-            View view, CollectionEntry entry, ShardKey key, KeyRange range, Request request, Operation operation) {
+            View view,
+            CollectionEntry entry,
+            ShardKey key,
+            KeyRange range,
+            SplitPointsRequest request,
+            Operation operation) {
         long all = SplitPoints.every(view, entry, key, range, Long.MAX_VALUE, operation)
                 .bytes();
-        if (all <= request.bytes) {
+        if (all <= request.bytes()) {
             return List.of();
         }
-        long below = request.fromTop ? all - request.bytes : request.bytes;
+        long below = request.fromTop() ? all - request.bytes() : request.bytes();
         return SplitPoints.every(view, entry, key, range, below, operation).points().stream()
                 .limit(1)
                 .toList();

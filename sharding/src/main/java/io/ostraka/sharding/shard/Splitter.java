@@ -13,6 +13,9 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
+import io.ostraka.sharding.protocol.ChunkRequests.CommitSplitRequest;
+import io.ostraka.sharding.protocol.ChunkRequests.MarkJumboRequest;
+import io.ostraka.sharding.protocol.ChunkRequests.MoveTopChunkRequest;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
 import java.nio.ByteBuffer;
@@ -29,11 +32,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.bson.BsonArray;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonMaxKey;
-import org.bson.BsonString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -317,12 +317,8 @@ public final class Splitter implements AutoCloseable {
     }
 
     private void commit(RoutingTable table, List<BsonDocument> points) {
-        BsonArray array = new BsonArray(points);
-        BsonDocument command = new BsonDocument(
-                        "_configsvrCommitSplit",
-                        new BsonString(table.namespace().toString()))
-                .append("version", table.highest().toRaw().toBson())
-                .append("points", array);
+
+        BsonDocument command = new CommitSplitRequest(table.namespace(), table.highest(), points).toBson();
         BsonDocument ignored = config.call(command, Deadline.in(clock, CALL_MILLIS));
         KnownPlacement now = refresher.refresh(table.namespace(), operation());
         // What came out is known to be small: only what is written to it from now on counts.
@@ -349,11 +345,7 @@ public final class Splitter implements AutoCloseable {
                             .last());
             if (inside.isPresent()) {
                 BsonDocument ignored = config.call(
-                        new BsonDocument(
-                                        "_configsvrMarkJumbo",
-                                        new BsonString(table.namespace().toString()))
-                                .append("min", inside.get())
-                                .append("jumbo", BsonBoolean.TRUE),
+                        new MarkJumboRequest(table.namespace(), inside.get(), true).toBson(),
                         Deadline.in(clock, CALL_MILLIS));
             }
         }
@@ -364,12 +356,7 @@ public final class Splitter implements AutoCloseable {
         table.key().fields().forEach(field -> max.put(field, new BsonMaxKey()));
         try {
             BsonDocument ignored = config.call(
-                    new BsonDocument(
-                                    "_configsvrMoveTopChunk",
-                                    new BsonString(table.namespace().toString()))
-                            .append("min", min)
-                            .append("max", max),
-                    Deadline.in(clock, CALL_MILLIS));
+                    new MoveTopChunkRequest(table.namespace(), min, max).toBson(), Deadline.in(clock, CALL_MILLIS));
         } catch (CommandException e) {
             LOG.debug("the top chunk of {} stays: {}", table.namespace(), e.getMessage());
         }

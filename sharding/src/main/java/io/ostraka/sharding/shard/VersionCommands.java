@@ -10,6 +10,8 @@ import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.Member;
+import io.ostraka.sharding.command.InternalCommand;
+import io.ostraka.sharding.protocol.IndexRequests.HashVersionRequest;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
@@ -60,7 +62,8 @@ public final class VersionCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                new Small("_shardsvrHashVersion", Needs.internal(Needs.Kind.READ), this::hashVersion),
+                InternalCommand.of(
+                        HashVersionRequest.NAME, Needs.Kind.READ, HashVersionRequest::parse, this::hashVersion),
                 new Small("getShardVersion", Needs.admin("getShardVersion", Needs.Kind.READ), this::ofCollection),
                 new Small("getDatabaseVersion", Needs.admin("getDatabaseVersion", Needs.Kind.READ), this::ofDatabase),
                 new Small("checkShardingIndex", Needs.admin("find", Needs.Kind.READ), this::checkIndex));
@@ -167,8 +170,10 @@ public final class VersionCommands {
         return new BsonDocument();
     }
 
-    private BsonDocument hashVersion(Fields fields, Operation operation) {
-        return collection(fields)
+    private BsonDocument hashVersion(HashVersionRequest request, Operation operation) {
+        return member.views()
+                .catalog()
+                .find(request.namespace())
                 .flatMap(CollectionEntry::hashVersion)
                 .map(version -> version.write(new BsonDocument("inUse", BsonBoolean.TRUE)))
                 .orElseGet(BsonDocument::new);

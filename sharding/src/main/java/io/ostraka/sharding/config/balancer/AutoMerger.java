@@ -7,6 +7,7 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.loop.Loop;
+import io.ostraka.sharding.protocol.ChunkRequests.ChunkSizesRequest;
 import io.ostraka.wire.command.Deadline;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -19,12 +20,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonString;
 
 /**
- * Merges neighbours that hold little, now and then, as {@code automerge} in {@code config.settings} and {@code enableAutoMerge} of a
- * collection allow, while the balancer is on. Chunks that are jumbo, that came a moment ago, or that meet where a zone ends stay. Empty
- * ones were mostly split on purpose, before there are documents: they stay unless {@code enableAutoMerge} is set to true.
+ * Periodically merges small adjacent chunks while the balancer is on, subject to {@code automerge} in {@code
+ * config.settings} and the collection's {@code enableAutoMerge}. Skips jumbo chunks, recently migrated chunks and zone
+ * boundaries. Empty chunks are usually pre-split, so they merge only if {@code enableAutoMerge} is explicitly true.
  */
 public final class AutoMerger implements AutoCloseable {
     /** Chunks whose sizes are asked for at once. */
@@ -126,15 +126,12 @@ public final class AutoMerger implements AutoCloseable {
     }
 
     private BsonArray sizes(CollectionRow row, ShardId shard, List<ChunkRow> chunks) {
-        BsonArray ranges = new BsonArray();
+        List<BsonDocument> ranges = new ArrayList<>();
         chunks.forEach(chunk -> ranges.add(new BsonDocument("min", chunk.min()).append("max", chunk.max())));
         return services.shards()
                 .call(
                         shard,
-                        new BsonDocument(
-                                        "_shardsvrChunkSizes",
-                                        new BsonString(row.namespace().toString()))
-                                .append("ranges", ranges),
+                        new ChunkSizesRequest(row.namespace(), ranges).toBson(),
                         Deadline.in(services.clock(), SIZES_MILLIS))
                 .getArray("bytes");
     }

@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The balancer's loop on the leader of the config servers: gather, decide, move, note it in {@code config.actionlog}.
+ * Runs balancer rounds on the config server primary and records them in {@code config.actionlog}.
  */
 public final class Balancer implements AutoCloseable {
     /**

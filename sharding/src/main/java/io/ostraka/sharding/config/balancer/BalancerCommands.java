@@ -23,7 +23,7 @@ import org.bson.BsonInt64;
 import org.bson.BsonString;
 
 /**
- * The balancer's commands, as users know them.
+ * User commands that control the balancer and report its status.
  *
  * <pre>
  * { balancerStart: 1 }  →  { }

@@ -26,7 +26,7 @@ import org.bson.BsonInt64;
 import org.bson.BsonString;
 
 /**
- * How one collection is balanced.
+ * Commands for the balancing settings of one collection.
  *
  * <pre>
  * { configureCollectionBalancing: "db.coll", chunkSize: MiB?, defragmentCollection: bool?, enableAutoMerger: bool? } →  { }

@@ -17,7 +17,7 @@ import org.bson.BsonInt32;
 import org.bson.BsonString;
 
 /**
- * Makes few chunks of many, as {@code configureCollectionBalancing} asks with {@code defragmentCollection}.
+ * Reduces a collection's chunk count for {@code configureCollectionBalancing} with {@code defragmentCollection}.
  *
  * <p><b>What is stored.</b> In the row of the collection: {@code defragmentCollection: true} and {@code defragmentationPhase}.
  *

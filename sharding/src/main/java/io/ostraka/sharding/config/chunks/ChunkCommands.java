@@ -17,6 +17,7 @@ import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.protocol.ChunkRequests.SplitPointsRequest;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
@@ -26,10 +27,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonArray;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
-import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
@@ -220,10 +219,8 @@ public final class ChunkCommands {
             return new BsonDocument();
         }
         ChunkRow row = chunk(request.namespace, request.target, BAD_VALUE);
-        BsonDocument asked = new BsonDocument("_shardsvrSplitPoints", new BsonString(request.namespace.toString()))
-                .append("min", row.min())
-                .append("max", row.max())
-                .append("median", BsonBoolean.TRUE);
+        BsonDocument asked = SplitPointsRequest.median(request.namespace, row.min(), row.max())
+                .toBson();
         BsonArray points =
                 services.shards().call(row.shard(), asked, operation.deadline()).getArray("points");
         if (points.isEmpty()) {
@@ -294,11 +291,7 @@ public final class ChunkCommands {
                 .chunkBytes(services.catalog()
                         .collection(namespace)
                         .orElseThrow(() -> NAMESPACE_NOT_SHARDED.because("Collection '%s' is not sharded", namespace)));
-        BsonDocument asked = new BsonDocument("_shardsvrSplitPoints", new BsonString(namespace.toString()))
-                .append("min", min)
-                .append("max", max)
-                .append("bytes", new BsonInt64(bytes))
-                .append("fromTop", BsonBoolean.valueOf(fromTop));
+        BsonDocument asked = new SplitPointsRequest(namespace, min, max, bytes, fromTop).toBson();
         return services.shards().call(row.shard(), asked, operation.deadline()).getArray("points").stream()
                 .findFirst()
                 .map(BsonValue::asDocument);

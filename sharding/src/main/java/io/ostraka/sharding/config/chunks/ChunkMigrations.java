@@ -23,6 +23,7 @@ import io.ostraka.sharding.config.services.MigrationRunner;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.MovePrimary;
+import io.ostraka.sharding.protocol.ChunkRequests.DataSizesRequest;
 import io.ostraka.wire.command.Deadline;
 import io.ostraka.wire.command.Operation;
 import java.util.ArrayList;
@@ -35,10 +36,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.bson.BsonDocument;
-import org.bson.BsonInt32;
 import org.bson.BsonValue;
 
-/** Makes moves happen: those users ask for, those the splitter asks for, and those the balancer decides. */
+/**
+ * Starts chunk migrations for users, the auto-splitter and the balancer.
+ */
 public final class ChunkMigrations {
     /** How long a shard may take to say how many bytes it holds. */
     private static final long SIZES_MILLIS = 30_000;
@@ -169,10 +171,7 @@ public final class ChunkMigrations {
         Set<String> stuck = new HashSet<>();
         for (ShardRow shard : shards) {
             BsonDocument reply = services.shards()
-                    .call(
-                            shard.id(),
-                            new BsonDocument("_shardsvrDataSizes", new BsonInt32(1)),
-                            Deadline.in(services.clock(), SIZES_MILLIS));
+                    .call(shard.id(), new DataSizesRequest().toBson(), Deadline.in(services.clock(), SIZES_MILLIS));
             for (Map.Entry<String, BsonValue> size : reply.getDocument("bytes").entrySet()) {
                 bytes.computeIfAbsent(size.getKey(), _ -> new HashMap<>())
                         .put(shard.id(), size.getValue().asNumber().longValue());

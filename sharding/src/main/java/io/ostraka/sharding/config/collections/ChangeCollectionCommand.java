@@ -4,17 +4,15 @@ import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
 
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.placement.Generation;
-import io.ostraka.core.placement.Namespace;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.ChangeCollection;
 import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.CatalogRequests.ChangeCollectionRequest;
 import io.ostraka.wire.request.CollectionUuid;
 import java.util.List;
 import java.util.Optional;
@@ -33,29 +31,6 @@ import org.bson.BsonValue;
  * Refused with 13388 if the collection is not of the generation that the router has judged the command by.
  */
 public final class ChangeCollectionCommand {
-    private record Request(Namespace namespace, Generation generation, BsonDocument command) {
-        static Request of(Fields fields) {
-            return new Request(
-                    Namespace.parse(fields.ownString()),
-                    new Generation(
-                            fields.requiredValue("epoch").asObjectId().getValue(),
-                            fields.requiredValue("timestamp").asTimestamp()),
-                    fields.requiredDocument("command").toBson());
-        }
-
-        /** The indexes that are to go, by name; empty for another command, and for all of them. */
-        Optional<List<String>> dropped() {
-            BsonValue which = command.get("index");
-            if (which.isArray()) {
-                return Optional.of(which.asArray().stream()
-                        .map(name -> name.asString().getValue())
-                        .toList());
-            }
-            return which.isString() && !which.asString().getValue().equals("*")
-                    ? Optional.of(List.of(which.asString().getValue()))
-                    : Optional.empty();
-        }
-    }
 
     private final ConfigServices services;
 
@@ -65,33 +40,34 @@ public final class ChangeCollectionCommand {
 
     public static Command<?> of(ConfigServices services) {
         return InternalCommand.of(
-                "_configsvrChangeCollection",
+                ChangeCollectionRequest.NAME,
                 Needs.Kind.WRITE,
-                Request::of,
+                ChangeCollectionRequest::parse,
                 new ChangeCollectionCommand(services)::run);
     }
 
-    private BsonDocument run(Request request, Operation operation) {
+    private BsonDocument run(ChangeCollectionRequest request, Operation operation) {
         CollectionRow row = services.catalog()
-                .collection(request.namespace)
-                .filter(found -> found.generation().equals(request.generation))
-                .orElseThrow(() ->
-                        STALE_CONFIG.because("'%s' was resharded or dropped during the operation", request.namespace));
-        if (request.command.get(CollectionUuid.FIELD) instanceof BsonBinary uuid) {
-            CollectionLookup.checkUuid(services, request.namespace, Optional.of(uuid.asUuid()), operation);
+                .collection(request.namespace())
+                .filter(found -> found.generation().equals(request.generation()))
+                .orElseThrow(() -> STALE_CONFIG.because(
+                        "'%s' was resharded or dropped during the operation", request.namespace()));
+        if (request.command().get(CollectionUuid.FIELD) instanceof BsonBinary uuid) {
+            CollectionLookup.checkUuid(services, request.namespace(), Optional.of(uuid.asUuid()), operation);
         }
-        boolean aborted = request.command.getFirstKey().equals("dropIndexes")
-                && services.driver().abortBuild(request.namespace, request.dropped(), operation.deadline());
+        boolean aborted = request.command().getFirstKey().equals("dropIndexes")
+                && services.driver()
+                        .abortBuild(request.namespace(), droppedIndexes(request.command()), operation.deadline());
         try {
             return services.driver()
                     .run(
                             new ChangeCollection(new ChangeCollection.Request(
-                                    request.namespace,
+                                    request.namespace(),
                                     row.uuid(),
                                     row.generation(),
                                     row.key(),
                                     !row.isUnsplittable(),
-                                    request.command)),
+                                    request.command())),
                             operation.deadline());
         } catch (CommandException gone) {
             if (aborted && gone.code() == INDEX_NOT_FOUND) {
@@ -99,5 +75,18 @@ public final class ChangeCollectionCommand {
             }
             throw gone;
         }
+    }
+
+    /** The index names in a {@code dropIndexes} command; empty if it does not select by name. */
+    private static Optional<List<String>> droppedIndexes(BsonDocument command) {
+        BsonValue which = command.get("index");
+        if (which.isArray()) {
+            return Optional.of(which.asArray().stream()
+                    .map(name -> name.asString().getValue())
+                    .toList());
+        }
+        return which.isString() && !which.asString().getValue().equals("*")
+                ? Optional.of(List.of(which.asString().getValue()))
+                : Optional.empty();
     }
 }

@@ -19,9 +19,11 @@ import io.ostraka.sharding.ddl.DropCollection;
 import io.ostraka.sharding.ddl.DropDatabase;
 import io.ostraka.sharding.ddl.RenameCollection;
 import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.CatalogRequests.ClusterDropCollectionRequest;
+import io.ostraka.wire.request.CatalogRequests.ClusterDropDatabaseRequest;
+import io.ostraka.wire.request.CatalogRequests.ClusterRenameRequest;
 import io.ostraka.wire.request.CollectionUuid;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +34,7 @@ import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 
 /**
- * Changes of tracked collections and of databases, as routers ask for them, and switches of a collection.
+ * Drops and renames tracked collections, drops databases and sets collection flags.
  *
  * <pre>
  * { _configsvrDropCollection: "db.coll" }                            →  { dropped: bool }   (false: not tracked)
@@ -48,28 +50,25 @@ public final class CollectionCommands {
         this.services = services;
     }
 
-    private record RenameRequest(Namespace from, Namespace to, boolean dropTarget) {}
-
     private record SwitchRequest(Namespace namespace, boolean allowed) {}
 
     public List<Command<?>> all() {
         return List.of(
                 InternalCommand.of(
-                        "_configsvrDropCollection",
+                        ClusterDropCollectionRequest.NAME,
                         Needs.Kind.WRITE,
-                        CollectionCommands::source,
-                        (namespace, operation) -> new BsonDocument(
+                        ClusterDropCollectionRequest::parse,
+                        (request, operation) -> new BsonDocument(
                                 "dropped",
-                                BsonBoolean.valueOf(drop(namespace, CollectionUuid.of(operation), operation)))),
-                InternalCommand.of("_configsvrDropDatabase", Needs.Kind.WRITE, Fields::ownString, this::dropDatabase),
+                                BsonBoolean.valueOf(
+                                        drop(request.namespace(), CollectionUuid.of(operation), operation)))),
                 InternalCommand.of(
-                        "_configsvrRenameCollection",
+                        ClusterDropDatabaseRequest.NAME,
                         Needs.Kind.WRITE,
-                        fields -> new RenameRequest(
-                                source(fields),
-                                Namespace.parse(fields.requiredString("to")),
-                                fields.bool("dropTarget", false)),
-                        this::rename),
+                        ClusterDropDatabaseRequest::parse,
+                        (request, operation) -> dropDatabase(request.database(), operation)),
+                InternalCommand.of(
+                        ClusterRenameRequest.NAME, Needs.Kind.WRITE, ClusterRenameRequest::parse, this::rename),
                 InternalCommand.of(
                         "setAllowMigrations",
                         Needs.Kind.WRITE,
@@ -128,51 +127,52 @@ public final class CollectionCommands {
         return services.driver().run(new DropDatabase(database, shards(row.get().primary())), operation.deadline());
     }
 
-    private BsonDocument rename(RenameRequest request, Operation operation) {
-        CollectionLookup.checkUuid(services, request.from, CollectionUuid.of(operation), operation);
-        new ReshardingOperations(services).endBefore(request.from, operation);
-        Optional<CollectionRow> from = services.catalog().collection(request.from);
-        Optional<CollectionRow> to = services.catalog().collection(request.to);
+    private BsonDocument rename(ClusterRenameRequest request, Operation operation) {
+        CollectionLookup.checkUuid(services, request.from(), CollectionUuid.of(operation), operation);
+        new ReshardingOperations(services).endBefore(request.from(), operation);
+        Optional<CollectionRow> from = services.catalog().collection(request.from());
+        Optional<CollectionRow> to = services.catalog().collection(request.to());
         from.ifPresent(row -> checkNotReplaced(row, CollectionUuid.of(operation)));
         if (from.isEmpty() && to.isEmpty()) {
             return new BsonDocument("renamed", BsonBoolean.FALSE);
         }
-        if (request.from.equals(request.to)) {
+        if (request.from().equals(request.to())) {
             throw ILLEGAL_OPERATION.because("Can't rename a collection to itself");
         }
-        if (from.isEmpty() && !CollectionLookup.isOnPrimary(services, request.from, operation)) {
-            throw NAMESPACE_NOT_FOUND.because("Source collection %s does not exist", request.from);
+        if (from.isEmpty() && !CollectionLookup.isOnPrimary(services, request.from(), operation)) {
+            throw NAMESPACE_NOT_FOUND.because("Source collection %s does not exist", request.from());
         }
-        if (!request.dropTarget && (to.isPresent() || CollectionLookup.isOnPrimary(services, request.to, operation))) {
-            throw NAMESPACE_EXISTS.because("target namespace exists: %s", request.to);
+        if (!request.dropTarget()
+                && (to.isPresent() || CollectionLookup.isOnPrimary(services, request.to(), operation))) {
+            throw NAMESPACE_EXISTS.because("target namespace exists: %s", request.to());
         }
         if (from.isEmpty()) {
-            boolean ignored = drop(request.to, Optional.empty(), operation);
+            boolean ignored = drop(request.to(), Optional.empty(), operation);
             return new BsonDocument("renamed", BsonBoolean.FALSE);
         }
-        if (!request.from.database().equals(request.to.database())) {
+        if (!request.from().database().equals(request.to().database())) {
             throw COMMAND_FAILED.because("A sharded collection can only be renamed within its database");
         }
         if (to.isPresent()) {
-            new ReshardingOperations(services).endBefore(request.to, operation);
+            new ReshardingOperations(services).endBefore(request.to(), operation);
         }
-        Optional<RenameCollection.Reservation> reservation = request.dropTarget
+        Optional<RenameCollection.Reservation> reservation = request.dropTarget()
                 ? Optional.empty()
                 : Optional.of(new RenameCollection.Reservation(
                         services.catalog()
-                                .database(request.to.database())
+                                .database(request.to().database())
                                 .orElseThrow(() -> NAMESPACE_NOT_FOUND.because(
-                                        "Source collection %s does not exist", request.from))
+                                        "Source collection %s does not exist", request.from()))
                                 .primary(),
                         services.ids().uuid(),
                         from.get().key().toBson()));
         services.driver()
                 .run(
                         new RenameCollection(
-                                request.from,
-                                request.to,
+                                request.from(),
+                                request.to(),
                                 from.get().uuid(),
-                                shards(owner(request.from)),
+                                shards(owner(request.from())),
                                 reservation,
                                 to.map(CollectionRow::uuid)),
                         operation.deadline());
@@ -181,16 +181,11 @@ public final class CollectionCommands {
 
     private BsonDocument allowMigrations(SwitchRequest request, Operation operation) {
         boolean found = services.changes()
-                .edit(request.namespace, row -> row.put("allowMigrations", BsonBoolean.valueOf(request.allowed)));
+                .edit(request.namespace(), row -> row.put("allowMigrations", BsonBoolean.valueOf(request.allowed())));
         if (!found) {
-            throw NAMESPACE_NOT_SHARDED.because("Collection '%s' is not sharded", request.namespace);
+            throw NAMESPACE_NOT_SHARDED.because("Collection '%s' is not sharded", request.namespace());
         }
         return new BsonDocument();
-    }
-
-    private static Namespace source(Fields fields) {
-        CollectionUuid.parse(fields);
-        return Namespace.parse(fields.ownString());
     }
 
     /** Checks the catalog entry that the coordinator will act on, which may be newer than the one checked first. */

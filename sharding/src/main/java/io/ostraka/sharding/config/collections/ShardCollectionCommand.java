@@ -23,6 +23,8 @@ import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.Distribution;
 import io.ostraka.sharding.ddl.InitialChunks;
 import io.ostraka.sharding.ddl.ShardCollection;
+import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
+import io.ostraka.sharding.protocol.IndexRequests.CheckKeyIndexRequest;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
@@ -34,7 +36,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonType;
@@ -291,12 +292,12 @@ public final class ShardCollectionCommand implements Command<ShardCollectionComm
         BsonDocument unusedChecked = services.shards()
                 .call(
                         owner,
-                        new BsonDocument("_shardsvrCheckKeyIndex", new BsonString(request.namespace.toString()))
-                                .append("key", key.toBson())
-                                .append("unique", BsonBoolean.valueOf(request.has(Option.UNIQUE)))
-                                .append(
-                                        "enforceUniquenessCheck",
-                                        BsonBoolean.valueOf(request.has(Option.ENFORCE_UNIQUENESS_CHECK))),
+                        new CheckKeyIndexRequest(
+                                        request.namespace,
+                                        key,
+                                        request.has(Option.UNIQUE),
+                                        request.has(Option.ENFORCE_UNIQUENESS_CHECK))
+                                .toBson(),
                         operation.deadline());
         services.driver().settleMoves(request.namespace);
         boolean done = services.changes()
@@ -312,10 +313,7 @@ public final class ShardCollectionCommand implements Command<ShardCollectionComm
                     "'%s' has moved during the operation. Retry the operation.", request.namespace);
         }
         BsonDocument unusedRefreshed = services.shards()
-                .call(
-                        owner,
-                        new BsonDocument("_shardsvrRefreshPlacement", new BsonString(request.namespace.toString())),
-                        operation.deadline());
+                .call(owner, new RefreshPlacementRequest(request.namespace, false).toBson(), operation.deadline());
     }
 
     /** Where the zones that were made before want their ranges. */

@@ -12,9 +12,11 @@ import io.ostraka.sharding.consistency.LocalCollection;
 import io.ostraka.sharding.consistency.MetadataCheck;
 import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.ReshardCollection;
+import io.ostraka.sharding.protocol.MembershipRequests.LocalCatalogRequest;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
+import io.ostraka.wire.request.CatalogRequests.CheckMetadataRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,11 +28,10 @@ import java.util.Set;
 import java.util.UUID;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
- * Whether the catalog of a database is whole, and its shards have what it says.
+ * Checks that a database's catalog is consistent and matches its shards.
  *
  * <pre>
  * { _configsvrCheckMetadata: "db", collection: name?, checkIndexes: b?, lockMillis: n? }  →  { inconsistencies: [{type, description, details} ...] }
@@ -47,8 +48,6 @@ public final class CheckMetadataCommand {
     /** Reported at the most: they must fit one reply. */
     private static final int REPORTED = 5_000;
 
-    private record Request(String database, Optional<String> collection, boolean indexes, long lockMillis) {}
-
     private final ConfigServices services;
 
     public CheckMetadataCommand(ConfigServices services) {
@@ -57,56 +56,49 @@ public final class CheckMetadataCommand {
 
     public static Command<?> of(ConfigServices services) {
         return InternalCommand.of(
-                "_configsvrCheckMetadata",
+                CheckMetadataRequest.NAME,
                 Needs.Kind.READ,
-                fields -> new Request(
-                        fields.ownString(),
-                        fields.string("collection"),
-                        fields.bool("checkIndexes", false),
-                        fields.wholeNumber("lockMillis", LOCK_MILLIS)),
+                CheckMetadataRequest::parse,
                 new CheckMetadataCommand(services)::run);
     }
 
     /** How many collections of a database have not the same indexes on all shards that own some of them. */
     long inconsistentIndexes(String database, Operation operation) {
-        return found(new Request(database, Optional.empty(), true, LOCK_MILLIS), operation).stream()
+        return found(new CheckMetadataRequest(database, true, Optional.empty(), Optional.empty()), operation).stream()
                 .filter(Inconsistency.INCONSISTENT_INDEX::is)
                 .map(wrong -> wrong.getDocument("details").get("namespace"))
                 .distinct()
                 .count();
     }
 
-    private List<BsonDocument> found(Request request, Operation operation) {
+    private List<BsonDocument> found(CheckMetadataRequest request, Operation operation) {
         return services.driver()
                 .whileStill(
-                        request.database,
-                        operation.deadline().atMost(request.lockMillis),
+                        request.database(),
+                        operation.deadline().atMost(request.lockMillis().orElse(LOCK_MILLIS)),
                         () -> look(request, operation));
     }
 
-    private BsonDocument run(Request request, Operation operation) {
+    private BsonDocument run(CheckMetadataRequest request, Operation operation) {
         List<BsonDocument> wrong = found(request, operation);
         return new BsonDocument("inconsistencies", new BsonArray(wrong.subList(0, Math.min(REPORTED, wrong.size()))));
     }
 
-    private List<BsonDocument> look(Request request, Operation operation) {
-        List<BsonDocument> first = MetadataCheck.of(gather(request, operation), request.indexes);
+    private List<BsonDocument> look(CheckMetadataRequest request, Operation operation) {
+        List<BsonDocument> first = MetadataCheck.of(gather(request, operation), request.checkIndexes());
         if (first.isEmpty()) {
             return first;
         }
         operation.sleep(Duration.ofNanos(PAUSE_NANOS));
-        List<BsonDocument> second = MetadataCheck.of(gather(request, operation), request.indexes);
+        List<BsonDocument> second = MetadataCheck.of(gather(request, operation), request.checkIndexes());
         return second.stream().filter(first::contains).toList();
     }
 
-    private MetadataCheck.Found gather(Request request, Operation operation) {
+    private MetadataCheck.Found gather(CheckMetadataRequest request, Operation operation) {
         List<LocalCollection> local = new ArrayList<>();
         for (ShardRow shard : services.catalog().shards()) {
             BsonDocument reply = services.shards()
-                    .call(
-                            shard.id(),
-                            new BsonDocument("_shardsvrLocalCatalog", new BsonString(request.database)),
-                            operation.deadline());
+                    .call(shard.id(), new LocalCatalogRequest(request.database()).toBson(), operation.deadline());
             for (BsonValue collection : reply.getArray("collections")) {
                 local.add(LocalCollection.of(shard.id(), collection.asDocument()));
             }
@@ -136,15 +128,15 @@ public final class CheckMetadataCommand {
                     services.store().find(Zones.TAGS, new BsonDocument("ns", row.get("_id"))));
         }
         return new MetadataCheck.Found(
-                services.catalog().database(request.database).map(DatabaseRow::primary),
+                services.catalog().database(request.database()).map(DatabaseRow::primary),
                 collections,
                 chunks,
                 zones,
                 local);
     }
 
-    private static boolean isWanted(Request request, Namespace namespace) {
-        return namespace.database().equals(request.database)
-                && request.collection.map(namespace.collection()::equals).orElse(true);
+    private static boolean isWanted(CheckMetadataRequest request, Namespace namespace) {
+        return namespace.database().equals(request.database())
+                && request.collection().map(namespace.collection()::equals).orElse(true);
     }
 }

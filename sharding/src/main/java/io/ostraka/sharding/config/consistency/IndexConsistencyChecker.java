@@ -12,8 +12,8 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 
 /**
- * Compares the indexes of sharded collections on their shards now and then. Shards are kept alike by every change that goes
- * through a router; what somebody did on a shard itself shows here, and {@code checkMetadataConsistency} names it.
+ * Periodically compares the indexes of sharded collections across shards, to detect changes made directly on a shard.
+ * {@code checkMetadataConsistency} reports the details.
  */
 public final class IndexConsistencyChecker implements AutoCloseable {
     private final ConfigServices services;

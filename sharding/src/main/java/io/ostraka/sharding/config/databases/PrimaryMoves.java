@@ -12,6 +12,10 @@ import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.resharding.MoveCollectionCommands;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.Jobs;
+import io.ostraka.sharding.protocol.DdlRequests.CreateCollectionRequest;
+import io.ostraka.sharding.protocol.DdlRequests.DropEmptiedRequest;
+import io.ostraka.sharding.protocol.DdlRequests.LeaveDatabaseRequest;
+import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
 import io.ostraka.wire.command.Operation;
 import java.util.List;
 import java.util.Map;
@@ -20,10 +24,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
-import org.bson.BsonBinary;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
@@ -100,8 +101,9 @@ public final class PrimaryMoves implements Jobs {
             Map<Namespace, UUID> moved,
             Map<Namespace, UUID> views,
             Operation operation) {
-        BsonDocument forget = new BsonDocument("_shardsvrLeaveDatabase", new BsonString(database));
-        BsonDocument leave = forget.clone().append("version", row(database).version());
+        BsonDocument forget = new LeaveDatabaseRequest(database, Optional.empty()).toBson();
+        BsonDocument leave =
+                new LeaveDatabaseRequest(database, Optional.of(row(database).version())).toBson();
         boolean done = false;
         // First here, where whoever leads the old primary asks, and then there, where it is known already.
         services.changes().close(database, true);
@@ -159,10 +161,13 @@ public final class PrimaryMoves implements Jobs {
         for (BsonDocument view : views(database, from, operation)) {
             BsonDocument unused = call(
                     to,
-                    new BsonDocument("_shardsvrCreateCollection", view.get("ns"))
-                            .append("uuid", view.get("uuid"))
-                            .append("options", view.get("options"))
-                            .append("indexes", new BsonArray()),
+                    new CreateCollectionRequest(
+                                    Namespace.parse(view.getString("ns").getValue()),
+                                    view.getBinary("uuid").asUuid(),
+                                    view.getDocument("options"),
+                                    new BsonArray(),
+                                    Optional.empty())
+                            .toBson(),
                     operation);
             put(copied, view);
         }
@@ -213,11 +218,7 @@ public final class PrimaryMoves implements Jobs {
     /** Both shards learn that the collections are tracked no more, and the old primary drops what it has of them. */
     private void settle(ShardId from, ShardId to, Map<Namespace, UUID> moved, Operation operation) {
         for (Namespace namespace : moved.keySet()) {
-            BsonDocument unusedRefreshed = call(
-                    to,
-                    new BsonDocument("_shardsvrRefreshPlacement", new BsonString(namespace.toString()))
-                            .append("release", BsonBoolean.TRUE),
-                    operation);
+            BsonDocument unusedRefreshed = call(to, new RefreshPlacementRequest(namespace, true).toBson(), operation);
         }
         dropEmptied(from, moved, operation);
     }
@@ -230,11 +231,7 @@ public final class PrimaryMoves implements Jobs {
     /** @param emptied by name and UUID: others may have been made under these names since */
     private void dropEmptied(ShardId shard, Map<Namespace, UUID> emptied, Operation operation) {
         emptied.forEach((namespace, uuid) -> {
-            BsonDocument unused = call(
-                    shard,
-                    new BsonDocument("_shardsvrDropEmptied", new BsonString(namespace.toString()))
-                            .append("uuid", new BsonBinary(uuid)),
-                    operation);
+            BsonDocument unused = call(shard, new DropEmptiedRequest(namespace, uuid).toBson(), operation);
         });
     }
 }

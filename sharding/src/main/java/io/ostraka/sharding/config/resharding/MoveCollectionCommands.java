@@ -19,6 +19,7 @@ import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.ShardCollection;
 import io.ostraka.sharding.ddl.UntrackCollection;
+import io.ostraka.sharding.protocol.DdlRequests.UntrackedRequest;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Needs;
 import io.ostraka.wire.command.Operation;
@@ -26,13 +27,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 
 /**
- * Whole collections on the move.
+ * Commands that move an entire collection to one shard.
  *
  * <pre>
  * { moveCollection: "db.coll", toShard: shard }     →  { }   for one that is not sharded
@@ -196,11 +196,10 @@ public final class MoveCollectionCommands {
 
     /** Asks a shard for what it has of a database that the catalog does not know. */
     public static BsonDocument untracked(ConfigServices services, String database) {
-        BsonArray tracked = new BsonArray();
-        services.catalog()
-                .collections(Optional.of(database))
-                .forEach(row -> tracked.add(new BsonString(row.namespace().toString())));
-        return new BsonDocument("_shardsvrUntracked", new BsonString(database)).append("tracked", tracked);
+        List<String> tracked = services.catalog().collections(Optional.of(database)).stream()
+                .map(row -> row.namespace().toString())
+                .toList();
+        return new UntrackedRequest(database, tracked).toBson();
     }
 
     private static boolean names(BsonDocument there, String kind, Namespace namespace) {

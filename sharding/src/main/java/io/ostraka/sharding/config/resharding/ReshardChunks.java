@@ -16,6 +16,7 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.Distribution;
 import io.ostraka.sharding.ddl.InitialChunks;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardSampleRequest;
 import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Operation;
 import java.util.ArrayList;
@@ -23,12 +24,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonDocument;
-import org.bson.BsonInt32;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 
-/** Which chunks a resharding begins with, and on which shards: what the client wants, and what samples of the keys say. */
+/**
+ * Chooses the initial chunks of a resharding operation and their shards, from the request and sampled keys.
+ */
 public final class ReshardChunks {
     /** Chunks where a client does not say how many, as MongoDB has it. */
     private static final int CHUNKS = 90;
@@ -228,11 +230,7 @@ public final class ReshardChunks {
             BsonDocument reply = services.shards()
                     .call(
                             shard,
-                            new BsonDocument(
-                                            "_shardsvrReshardSample",
-                                            new BsonString(row.namespace().toString()))
-                                    .append("key", wanted.key.toBson())
-                                    .append("count", new BsonInt32(count)),
+                            new ReshardSampleRequest(row.namespace(), wanted.key, count).toBson(),
                             operation.deadline().atMost(SAMPLE_MILLIS));
             List<BsonDocument> keys =
                     reply.getArray("keys").stream().map(BsonValue::asDocument).toList();

@@ -5,12 +5,12 @@ import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.CollectionRow;
-import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ReshardPlan.Purpose;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.HashSelection;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardingIsOpenRequest;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
 import io.ostraka.wire.command.Needs;
@@ -24,7 +24,7 @@ import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
- * Another shard key for a collection, while it is read and written.
+ * Commands that change a collection's shard key while it stays available.
  *
  * <pre>
  * { reshardCollection: "db.coll", key: {}, unique: false?, numInitialChunks: n?, collation: {locale: "simple"}?,
@@ -84,12 +84,12 @@ public final class ReshardCommands {
                             return new BsonDocument();
                         }),
                 InternalCommand.of(
-                        "_configsvrReshardingIsOpen",
+                        ReshardingIsOpenRequest.NAME,
                         Needs.Kind.READ,
-                        fields -> ReshardPlan.of(fields.requiredDocument("plan").toBson()),
-                        (plan, _) -> new BsonDocument(
+                        ReshardingIsOpenRequest::parse,
+                        (request, _) -> new BsonDocument(
                                 "open",
-                                BsonBoolean.valueOf(services.reshardings().isOpen(plan)))));
+                                BsonBoolean.valueOf(services.reshardings().isOpen(request.plan())))));
     }
 
     private static Request request(Fields fields) {
@@ -130,20 +130,24 @@ public final class ReshardCommands {
     }
 
     private BsonDocument reshard(Request request, Operation operation) {
-        Namespace namespace = request.namespace;
+        Namespace namespace = request.namespace();
         CollectionRow row = CollectionLookup.sharded(services, namespace, operation);
-        Optional<BsonDocument> ended = copies.joined(namespace, request.body, operation);
+        Optional<BsonDocument> ended = copies.joined(namespace, request.body(), operation);
         if (ended.isPresent()) {
             return ended.get();
         }
-        boolean sameKey = row.key().pattern().equals(request.wanted.key().pattern());
-        if (sameKey && !request.force) {
+        boolean sameKey = row.key().pattern().equals(request.wanted().key().pattern());
+        if (sameKey && !request.force()) {
             return new BsonDocument();
         }
         // The present key may have defaults, which another one does not take over.
-        ReshardChunks.Wanted wanted =
-                request.wanted.by(sameKey ? row.key() : HashSelection.forCopy(services, request.wanted.key()));
-        return reshard(row, wanted, request.simpleCollation, request.body, operation);
+        ReshardChunks.Wanted wanted = request.wanted()
+                .by(
+                        sameKey
+                                ? row.key()
+                                : HashSelection.forCopy(
+                                        services, request.wanted().key()));
+        return reshard(row, wanted, request.simpleCollation(), request.body(), operation);
     }
 
     /** @param body what was asked for: who asks for the same again waits for the end */

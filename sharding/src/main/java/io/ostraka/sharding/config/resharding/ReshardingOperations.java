@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Copies of whole collections that take their place: resharding, moving, unsharding. One of a collection at a time; who asks for
- * the same again waits for its end.
+ * Runs operations that replace a collection with a copy: resharding, moving and unsharding. Only one runs per
+ * collection; an identical request waits for it.
  */
 public final class ReshardingOperations {
     private static final Logger LOG = LoggerFactory.getLogger(ReshardingOperations.class);

@@ -14,7 +14,9 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 
-/** Which collections there are, sharded or not. */
+/**
+ * Looks up sharded and unsharded collections.
+ */
 public final class CollectionLookup {
     private CollectionLookup() {}
 

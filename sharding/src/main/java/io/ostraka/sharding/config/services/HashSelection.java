@@ -6,9 +6,9 @@ import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.sharding.protocol.IndexRequests.HashVersionRequest;
 import io.ostraka.wire.command.Operation;
 import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
 /** Chooses the hash function of a new shard key. */
@@ -28,11 +28,8 @@ public final class HashSelection {
             return key;
         }
         try {
-            BsonDocument reply = services.shards()
-                    .call(
-                            owner,
-                            new BsonDocument("_shardsvrHashVersion", new BsonString(namespace.toString())),
-                            operation.deadline());
+            BsonDocument reply =
+                    services.shards().call(owner, new HashVersionRequest(namespace).toBson(), operation.deadline());
             if (HashVersion.read(reply).compareTo(forCopy(services, key).hashVersion()) > 0) {
                 throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
                         "Cannot shard '%s' by %s: its hashed index uses a newer data format than the cluster. Finish the upgrade with setFeatureCompatibilityVersion.",

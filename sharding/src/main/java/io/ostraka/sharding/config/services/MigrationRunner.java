@@ -11,6 +11,8 @@ import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.catalog.MovePlan.Decision;
 import io.ostraka.sharding.catalog.MovePlans;
+import io.ostraka.sharding.protocol.MigrationRequests.AbortReceiveRequest;
+import io.ostraka.sharding.protocol.MigrationRequests.MoveRangeRequest;
 import io.ostraka.sharding.remote.ShardCaller;
 import io.ostraka.wire.command.Deadline;
 import java.util.Map;
@@ -20,15 +22,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees to it that every plan of the mover ends: asks its donor to carry it out, again and again while the donor is
- * away, until the plan is decided and both sides have nothing more to do for it. One virtual thread a plan.
+ * Drives each migration on its own virtual thread. Retries an unreachable donor until a decision is recorded and both
+ * shards have finished.
  */
 public final class MigrationRunner implements AutoCloseable {
     /** How a plan ended. */
@@ -137,10 +138,8 @@ public final class MigrationRunner implements AutoCloseable {
             // Somebody who joined late asks for a plan that has ended: its donor must not begin it anew.
             return new Outcome(Decision.ABORTED, "the migration had already finished");
         }
-        BsonDocument command = new BsonDocument(
-                        "_shardsvrMoveRange", new BsonString(plan.namespace().toString()))
-                .append("plan", plan.toBson())
-                .append("toHosts", hosts(plan));
+        BsonDocument command =
+                new MoveRangeRequest(plan, catalog.shard(plan.to()).hosts()).toBson();
         String reason = "";
         BsonDocument details = new BsonDocument();
         try {
@@ -157,13 +156,7 @@ public final class MigrationRunner implements AutoCloseable {
         }
         Decision decision = plans.settle(plan.id(), "the donor stopped without committing or aborting");
         if (decision == Decision.ABORTED) {
-            shards.call(
-                    plan.to(),
-                    new BsonDocument(
-                                    "_shardsvrAbortReceive",
-                                    new BsonString(plan.namespace().toString()))
-                            .append("plan", plan.toBson()),
-                    Deadline.in(clock, limits.attemptMillis));
+            shards.call(plan.to(), new AbortReceiveRequest(plan).toBson(), Deadline.in(clock, limits.attemptMillis));
         }
         if (decision == Decision.ABORTED) {
             reason = plans.reason(plan.id()).orElse(reason);
@@ -171,12 +164,6 @@ public final class MigrationRunner implements AutoCloseable {
         }
         plans.finish(plan.id(), details);
         return new Outcome(decision, reason);
-    }
-
-    private BsonArray hosts(MovePlan plan) {
-        BsonArray hosts = new BsonArray();
-        catalog.shard(plan.to()).hosts().forEach(host -> hosts.add(new BsonString(host)));
-        return hosts;
     }
 
     private void pause() {

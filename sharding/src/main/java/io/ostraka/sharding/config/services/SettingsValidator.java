@@ -17,8 +17,8 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
 /**
- * What the documents of {@code config.settings} may hold: those that are known are checked field by field, so that a slip of
- * the pen is refused and not taken for "not set". Others are their writer's.
+ * Validates known documents of {@code config.settings} field by field, so that a typo is rejected rather than ignored.
+ * Other documents are not checked.
  */
 public final class SettingsValidator {
     /** Hours may have one digit: people write 9:30. */

@@ -10,7 +10,9 @@ import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 
-/** What operators write in {@code config.settings}, as it stands now. Read each time: there is nothing to invalidate. */
+/**
+ * Reads the current values of {@code config.settings}, without caching.
+ */
 public final class ShardingSettings {
     /** The chunk size where none is set, as in MongoDB since 6.0. */
     public static final long DEFAULT_CHUNK_BYTES = 128L << 20;

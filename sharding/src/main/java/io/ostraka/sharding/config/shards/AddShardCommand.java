@@ -13,6 +13,7 @@ import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.protocol.MembershipRequests.JoinRequest;
 import io.ostraka.storage.Stamp;
 import io.ostraka.wire.command.Command;
 import io.ostraka.wire.command.Fields;
@@ -25,11 +26,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.bson.types.ObjectId;
 
 /**
  * {@code addShard}: takes a replica set into the cluster.
@@ -47,12 +48,14 @@ public final class AddShardCommand implements Command<AddShardCommand.Request> {
     record Request(String set, List<String> hosts, Optional<String> name) {}
 
     private final ConfigServices services;
-    private final Supplier<BsonDocument> identity;
+    private final Supplier<ObjectId> clusterId;
+    private final Supplier<String> configConnectionString;
 
-    /** @param identity what a shard must know of the cluster: {@code {clusterId, configsvrConnectionString}} */
-    public AddShardCommand(ConfigServices services, Supplier<BsonDocument> identity) {
+    public AddShardCommand(
+            ConfigServices services, Supplier<ObjectId> clusterId, Supplier<String> configConnectionString) {
         this.services = services;
-        this.identity = identity;
+        this.clusterId = clusterId;
+        this.configConnectionString = configConnectionString;
     }
 
     @Override
@@ -144,8 +147,7 @@ public final class AddShardCommand implements Command<AddShardCommand.Request> {
 
     /** Takes the config servers themselves into the cluster, as shard {@code config}. */
     void addConfig(Operation operation) {
-        String connection =
-                identity.get().getString("configsvrConnectionString").getValue();
+        String connection = configConnectionString.get();
         String set = connection.substring(0, connection.indexOf('/'));
         List<String> hosts =
                 Arrays.asList(connection.substring(connection.indexOf('/') + 1).split(","));
@@ -212,9 +214,10 @@ public final class AddShardCommand implements Command<AddShardCommand.Request> {
      * @return its databases
      */
     private List<String> joined(Joining joining, boolean onlyAsk, Operation operation) {
-        BsonDocument join = new BsonDocument("_shardsvrJoin", new BsonString(joining.id.name()))
-                .append("onlyAsk", BsonBoolean.valueOf(onlyAsk));
-        join.putAll(identity.get());
+        BsonDocument join = new JoinRequest(
+                        joining.id, Optional.of(onlyAsk), clusterId.get(), configConnectionString.get())
+                .toBson();
+
         try {
             return services
                     .direct()

@@ -18,7 +18,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 
 /**
- * Taking shards out of the cluster, and the config servers' part as one of them.
+ * Commands that remove shards and transition to or from a dedicated config server.
  *
  * <pre>
  * { removeShard: shard }   →  { msg, state: "started" | "ongoing" | "completed", shard, remaining?, note?, dbsToMove?, collectionsToMove? }

@@ -19,7 +19,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 
 /**
- * Shards and databases, as users know them.
+ * User commands for shards and databases.
  *
  * <pre>
  * { listShards: 1, filter: { draining: b }? }     →  { shards: [row of config.shards ...] }

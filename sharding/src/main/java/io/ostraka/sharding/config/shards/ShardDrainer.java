@@ -14,19 +14,20 @@ import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
+import io.ostraka.sharding.protocol.MembershipRequests.CleanUpRequest;
+import io.ostraka.sharding.protocol.MembershipRequests.DropLeftRequest;
 import io.ostraka.wire.command.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
 
 /**
- * Emptying a shard and taking it out of the cluster. The balancer moves away whatever is on it: chunks, jumbo ones too, collections
- * that are never split, and databases. It is over when nothing is left there, and until then {@link #status} says what is.
+ * Drains and removes a shard. The balancer migrates its chunks (including jumbo chunks), unsharded collections and
+ * databases; {@link #status} reports what remains.
  */
 public final class ShardDrainer {
     private static final String NOTE =
@@ -176,8 +177,7 @@ public final class ShardDrainer {
         Left left = new Left(remaining, databases, collections, held);
         if (left.isNothing()) {
             // Cursors keep what they read, so what is left behind can go at once.
-            BsonDocument cleaned = services.shards()
-                    .call(id, new BsonDocument("_shardsvrCleanUp", new BsonInt32(1)), operation.deadline());
+            BsonDocument cleaned = services.shards().call(id, new CleanUpRequest().toBson(), operation.deadline());
             remaining
                     .append(CLEANING, cleaned.get("pending"))
                     .append("preparedTransactions", cleaned.get("preparedTransactions"))
@@ -204,8 +204,7 @@ public final class ShardDrainer {
 
     /** Takes out a shard on which nothing is left; collections that it has of old, without documents, go. */
     void complete(ShardId id, Operation operation) {
-        BsonDocument unused = services.shards()
-                .call(id, new BsonDocument("_shardsvrDropLeft", new BsonInt32(1)), operation.deadline());
+        BsonDocument unused = services.shards().call(id, new DropLeftRequest().toBson(), operation.deadline());
         services.store()
                 .commit(List.of(
                         new CatalogStore.Change.Delete(ClusterCatalog.SHARDS, new BsonString(id.name())),

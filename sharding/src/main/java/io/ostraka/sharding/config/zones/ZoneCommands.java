@@ -37,7 +37,7 @@ import org.bson.BsonType;
 import org.bson.BsonValue;
 
 /**
- * Zones: which shards belong to one, and which ranges of keys live there. What users call tags is the same.
+ * Commands that assign shards and key ranges to zones, also called tags.
  *
  * <pre>
  * { addShardToZone: shard, zone: name }                         →  { }
