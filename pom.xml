@@ -20,6 +20,7 @@
     <module>core</module>
     <module>query</module>
     <module>wire</module>
+    <module>command</module>
     <module>storage</module>
     <module>replication</module>
     <module>node</module>
@@ -72,6 +73,7 @@
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-query</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-wire</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-command</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-replication</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-node</artifactId><version>${project.version}</version></dependency>

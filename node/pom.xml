@@ -8,7 +8,7 @@
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-core</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-query</artifactId></dependency>
-    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-wire</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-command</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-storage</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-replication</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -6,7 +6,7 @@
   <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>ostraka-router</artifactId>
   <dependencies>
-    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-wire</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-command</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-query</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>

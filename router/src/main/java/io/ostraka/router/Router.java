@@ -27,30 +27,30 @@ import io.ostraka.router.remote.ConfigServers;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.router.routing.RoutingCache;
 import io.ostraka.wire.auth.ClusterKey;
-import io.ostraka.wire.auth.UserDirectory;
+import io.ostraka.command.dispatch.UserDirectory;
 import io.ostraka.wire.client.ClientLimits;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.wire.command.Admission;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.CommandTable;
-import io.ostraka.wire.command.Dispatcher;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.command.Operations;
-import io.ostraka.wire.command.SlowOperations;
-import io.ostraka.wire.command.SnapshotReads;
-import io.ostraka.wire.common.CommonCommands;
-import io.ostraka.wire.common.FailPoints;
-import io.ostraka.wire.common.Parameters;
+import io.ostraka.command.dispatch.Admission;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandTable;
+import io.ostraka.command.dispatch.Dispatcher;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Operations;
+import io.ostraka.command.dispatch.SlowOperations;
+import io.ostraka.command.dispatch.SnapshotReads;
+import io.ostraka.command.admin.CommonCommands;
+import io.ostraka.command.admin.FailPoints;
+import io.ostraka.command.admin.Parameters;
 import io.ostraka.wire.common.ProcessHooks;
-import io.ostraka.wire.common.ProcessInfo;
+import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.wire.common.RecentLog;
-import io.ostraka.wire.common.Role;
-import io.ostraka.wire.common.Topology;
-import io.ostraka.wire.cursor.CursorRegistry;
+import io.ostraka.command.admin.Role;
+import io.ostraka.command.admin.Topology;
+import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.wire.server.ServerLimits;
 import io.ostraka.wire.server.WireServer;
-import io.ostraka.wire.session.SessionEnds;
-import io.ostraka.wire.session.Sessions;
+import io.ostraka.command.session.SessionTerminator;
+import io.ostraka.command.session.Sessions;
 import io.ostraka.wire.transport.Acceptor;
 import io.ostraka.wire.transport.Transport;
 import java.time.Duration;
@@ -145,7 +145,7 @@ public final class Router implements AutoCloseable {
         services = services(parts, time);
         Operations operations = new Operations();
         Sessions sessions = new Sessions(Sessions.DEFAULT_MAX, parts.clock(), parts.sessionTimeout());
-        SessionEnds ends = new SessionEnds(
+        SessionTerminator ends = new SessionTerminator(
                 sessions, services.cursors(), operations, services.gather().transactions()::forget);
         CommonCommands.Parts common = common(parts, operations, ends);
         List<Command<?>> commands = new ArrayList<>(CommonCommands.of(common));
@@ -229,7 +229,7 @@ public final class Router implements AutoCloseable {
                 parts.spill());
     }
 
-    private CommonCommands.Parts common(Parts parts, Operations operations, SessionEnds sessions) {
+    private CommonCommands.Parts common(Parts parts, Operations operations, SessionTerminator sessions) {
         List<Parameters.Parameter> parameters = new ArrayList<>(Parameters.common());
         parameters.addAll(parts.parameters());
         RunContext context =
@@ -303,7 +303,7 @@ public final class Router implements AutoCloseable {
     }
 
     /** The shards known here. */
-    public List<ShardId> shards(io.ostraka.wire.command.Operation operation) {
+    public List<ShardId> shards(io.ostraka.core.operation.Operation operation) {
         return services.shards().known(operation);
     }
 

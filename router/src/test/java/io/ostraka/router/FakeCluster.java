@@ -15,25 +15,25 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.query.run.SpillSpace;
 import io.ostraka.wire.auth.ClusterKey;
-import io.ostraka.wire.auth.UserDirectory;
+import io.ostraka.command.dispatch.UserDirectory;
 import io.ostraka.wire.client.ClientLimits;
-import io.ostraka.wire.command.Admission;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.CommandTable;
-import io.ostraka.wire.command.Dispatcher;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.HybridClock;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operations;
-import io.ostraka.wire.command.SlowOperations;
+import io.ostraka.command.dispatch.Admission;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandTable;
+import io.ostraka.command.dispatch.Dispatcher;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.operation.HybridClock;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operations;
+import io.ostraka.command.dispatch.SlowOperations;
 import io.ostraka.wire.common.ProcessHooks;
-import io.ostraka.wire.common.ProcessInfo;
+import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.wire.common.RecentLog;
-import io.ostraka.wire.common.Small;
-import io.ostraka.wire.cursor.CursorRegistry;
+import io.ostraka.command.admin.SimpleCommand;
+import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.wire.server.ServerLimits;
 import io.ostraka.wire.server.WireServer;
-import io.ostraka.wire.session.Sessions;
+import io.ostraka.command.session.Sessions;
 import io.ostraka.wire.transport.InMemoryNetwork;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -213,21 +213,21 @@ final class FakeCluster implements AutoCloseable {
     }
 
     private List<Command<?>> config() {
-        Needs read = Needs.internal(Needs.Kind.READ);
+        CommandRequirements read = CommandRequirements.internal(CommandRequirements.Kind.READ);
         return List.of(
-                new Small("_configsvrGetRouting", read, (fields, _) -> routing(fields)),
-                new Small("_configsvrGetDatabase", read, (fields, _) -> database(fields.ownString())),
-                new Small("_configsvrCreateDatabase", read, (fields, _) -> {
+                new SimpleCommand("_configsvrGetRouting", read, (fields, _) -> routing(fields)),
+                new SimpleCommand("_configsvrGetDatabase", read, (fields, _) -> database(fields.ownString())),
+                new SimpleCommand("_configsvrCreateDatabase", read, (fields, _) -> {
                     databases.add(fields.ownString());
                     return database(fields.ownString());
                 }),
-                new Small("_configsvrGetShards", read, (_, _) -> {
+                new SimpleCommand("_configsvrGetShards", read, (_, _) -> {
                     BsonArray rows = new BsonArray();
                     shards.values().forEach(shard -> rows.add(shard.row()));
                     return new BsonDocument("shards", rows);
                 }),
-                new Small("_configsvrRouterPing", read, (_, _) -> new BsonDocument()),
-                new Small("split", read, (fields, _) -> new BsonDocument("seen", fields.own())));
+                new SimpleCommand("_configsvrRouterPing", read, (_, _) -> new BsonDocument()),
+                new SimpleCommand("split", read, (fields, _) -> new BsonDocument("seen", fields.own())));
     }
 
     private BsonDocument database(String name) {

@@ -20,23 +20,23 @@ import io.ostraka.query.sort.SortPattern;
 import io.ostraka.query.update.UpdateContext;
 import io.ostraka.query.update.UpdateParser;
 import io.ostraka.query.update.Updater;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.cursor.BatchReply;
-import io.ostraka.wire.cursor.CursorRegistry;
-import io.ostraka.wire.cursor.GetMoreCommand;
-import io.ostraka.wire.cursor.KillCursorsCommand;
-import io.ostraka.wire.cursor.OpenCursor;
-import io.ostraka.wire.request.AggregateRequest;
-import io.ostraka.wire.request.CountRequest;
-import io.ostraka.wire.request.DeleteRequest;
-import io.ostraka.wire.request.DistinctRequest;
-import io.ostraka.wire.request.FindRequest;
-import io.ostraka.wire.request.InsertRequest;
-import io.ostraka.wire.request.Modification;
-import io.ostraka.wire.request.UpdateRequest;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.cursor.CursorRegistry;
+import io.ostraka.command.cursor.GetMoreCommand;
+import io.ostraka.command.cursor.KillCursorsCommand;
+import io.ostraka.command.cursor.OpenCursor;
+import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.request.CountRequest;
+import io.ostraka.command.request.DeleteRequest;
+import io.ostraka.command.request.DistinctRequest;
+import io.ostraka.command.request.FindRequest;
+import io.ostraka.command.request.InsertRequest;
+import io.ostraka.command.request.Modification;
+import io.ostraka.command.request.UpdateRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -57,8 +57,8 @@ final class FakeShard {
     private record Of<R>(String name, Function<Fields, R> grammar, BiFunction<R, Operation, RawDocument> rule)
             implements Command<R> {
         @Override
-        public Needs needs() {
-            return Needs.internal(Needs.Kind.READ);
+        public CommandRequirements needs() {
+            return CommandRequirements.internal(CommandRequirements.Kind.READ);
         }
 
         @Override

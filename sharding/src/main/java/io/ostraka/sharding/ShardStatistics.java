@@ -7,7 +7,7 @@ import io.ostraka.sharding.shard.RangeDeleter;
 import io.ostraka.sharding.shard.ShardGuard;
 import io.ostraka.sharding.shard.ShardIdentity;
 import io.ostraka.sharding.stats.ShardCounters;
-import io.ostraka.wire.common.RefreshCounters;
+import io.ostraka.command.admin.RefreshCounters;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;

@@ -1,4 +1,4 @@
 /**
- * The wire protocol: sockets, messages, and commands as a table.
+ * The wire protocol: transports, messages, the server, and clients for other cluster processes.
  */
 package io.ostraka.wire;

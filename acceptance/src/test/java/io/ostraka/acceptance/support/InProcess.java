@@ -8,7 +8,7 @@ import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.StartParameters;
 import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageResources;
-import io.ostraka.wire.command.SlowSettings;
+import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.wire.common.ProcessHooks;
 import io.ostraka.wire.common.RecentLog;
 import io.ostraka.wire.transport.Network;

@@ -2,22 +2,22 @@ package io.ostraka.bench.micro;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.time.Clock;
-import io.ostraka.wire.auth.UserDirectory;
-import io.ostraka.wire.command.Admission;
-import io.ostraka.wire.command.Client;
-import io.ostraka.wire.command.CommandTable;
-import io.ostraka.wire.command.Dispatcher;
-import io.ostraka.wire.command.HybridClock;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operations;
-import io.ostraka.wire.command.SlowOperations;
-import io.ostraka.wire.command.User;
-import io.ostraka.wire.common.Small;
+import io.ostraka.command.dispatch.UserDirectory;
+import io.ostraka.command.dispatch.Admission;
+import io.ostraka.core.operation.Client;
+import io.ostraka.command.dispatch.CommandTable;
+import io.ostraka.command.dispatch.Dispatcher;
+import io.ostraka.core.operation.HybridClock;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operations;
+import io.ostraka.command.dispatch.SlowOperations;
+import io.ostraka.core.operation.User;
+import io.ostraka.command.admin.SimpleCommand;
 import io.ostraka.wire.message.FrameDecoder;
 import io.ostraka.wire.message.FrameEncoder;
 import io.ostraka.wire.message.Incoming;
 import io.ostraka.wire.message.Message;
-import io.ostraka.wire.session.Sessions;
+import io.ostraka.command.session.Sessions;
 import io.ostraka.wire.transport.FrameException;
 import java.util.Map;
 import java.util.Optional;
@@ -48,7 +48,7 @@ public class WireBench {
     private final Message ping = message("{ping: 1, " + LSID + ", $db: 'admin'}");
     private final Client client = new Client(1, "127.0.0.1:1", Optional.empty(), User.NOBODY, false);
     private final Dispatcher dispatcher = new Dispatcher(
-            CommandTable.of(new Small("ping", Needs.NOTHING, (_, _) -> new BsonDocument())),
+            CommandTable.of(new SimpleCommand("ping", CommandRequirements.NOTHING, (_, _) -> new BsonDocument())),
             UserDirectory.OPEN,
             new HybridClock(Clock.SYSTEM),
             Clock.SYSTEM,

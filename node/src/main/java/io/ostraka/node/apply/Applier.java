@@ -19,7 +19,7 @@ import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Keys;
 import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
-import io.ostraka.wire.command.HybridClock;
+import io.ostraka.core.operation.HybridClock;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;

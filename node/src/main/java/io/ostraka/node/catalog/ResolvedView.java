@@ -10,7 +10,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.pipeline.Pipeline;
-import io.ostraka.wire.request.AggregateRequest;
+import io.ostraka.command.request.AggregateRequest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

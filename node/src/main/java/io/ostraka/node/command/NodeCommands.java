@@ -1,17 +1,65 @@
 package io.ostraka.node.command;
 
+import io.ostraka.node.command.read.AggregateCommand;
+import io.ostraka.node.command.write.ApplyOpsCommand;
+import io.ostraka.node.command.write.BulkWriteCommand;
+import io.ostraka.node.command.write.UpdateExecutor;
+import io.ostraka.node.command.collection.CloneCollectionAsCappedCommand;
+import io.ostraka.node.command.collection.CollModCommand;
+import io.ostraka.node.command.statistics.CollStatsCommand;
+import io.ostraka.node.command.statistics.CollectionStats;
+import io.ostraka.node.command.maintenance.CompactCommand;
+import io.ostraka.node.command.collection.ConvertToCappedCommand;
+import io.ostraka.node.command.read.CountCommand;
+import io.ostraka.node.command.collection.CreateCommand;
+import io.ostraka.node.command.index.CreateIndexesCommand;
+import io.ostraka.node.command.statistics.DataSizeCommand;
+import io.ostraka.node.command.maintenance.DbHashCommand;
+import io.ostraka.node.command.statistics.DbStatsCommand;
+import io.ostraka.node.command.write.DeleteCommand;
+import io.ostraka.node.command.read.DistinctCommand;
+import io.ostraka.node.command.collection.DropCommand;
+import io.ostraka.node.command.collection.DropDatabaseCommand;
+import io.ostraka.node.command.index.DropIndexesCommand;
+import io.ostraka.node.command.read.ExplainCommand;
+import io.ostraka.node.command.read.QueryExplainer;
+import io.ostraka.node.command.read.FileMd5Command;
+import io.ostraka.node.command.write.FindAndModifyCommand;
+import io.ostraka.node.command.read.FindCommand;
+import io.ostraka.node.command.maintenance.FsyncCommands;
+import io.ostraka.node.command.index.IndexStats;
+import io.ostraka.node.command.write.InsertCommand;
+import io.ostraka.node.command.collection.ListCollectionsCommand;
+import io.ostraka.node.command.collection.ListDatabasesCommand;
+import io.ostraka.node.command.index.ListIndexesCommand;
+import io.ostraka.node.command.support.SourceStage;
+import io.ostraka.node.command.read.PipelineOutput;
+import io.ostraka.node.command.read.PlanCacheCommands;
+import io.ostraka.node.command.index.ReIndexCommand;
+import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.node.command.collection.RenameCollectionCommand;
+import io.ostraka.node.command.replication.ReplicaSetCommands;
+import io.ostraka.node.command.maintenance.ClusterSettingsCommands;
+import io.ostraka.node.command.support.ParsedCommand;
+import io.ostraka.node.command.statistics.SplitVectorCommand;
+import io.ostraka.node.command.support.StateGate;
+import io.ostraka.node.command.transaction.TransactionCommands;
+import io.ostraka.node.command.write.UpdateCommand;
+import io.ostraka.node.command.maintenance.MaintenanceCommands;
+import io.ostraka.node.command.maintenance.ValidateCommand;
+import io.ostraka.node.command.maintenance.ValidateMetadataCommand;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.local.FixedCollection;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.member.StoredConcerns;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.SnapshotReads;
-import io.ostraka.wire.command.Usage;
-import io.ostraka.wire.common.ConcernDefaults;
-import io.ostraka.wire.common.CurrentOperations;
-import io.ostraka.wire.common.ProcessInfo;
-import io.ostraka.wire.cursor.CursorRegistry;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.SnapshotReads;
+import io.ostraka.command.dispatch.Usage;
+import io.ostraka.command.admin.ConcernDefaults;
+import io.ostraka.command.admin.CurrentOperations;
+import io.ostraka.command.admin.ProcessInfo;
+import io.ostraka.command.cursor.CursorRegistry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,11 +72,9 @@ import org.bson.BsonTimestamp;
 /** The table of a member's commands. */
 public final class NodeCommands {
     /**
-     * What they work on.
+     * The commands' dependencies.
      *
-     * @param current what runs now, for {@code $currentOp}
-     * @param usage how long commands took here
-     * @param stages further first stages of pipelines, by name
+     * @param stages additional source stages, by name
      */
     public record Parts(
             Member member,
@@ -36,7 +82,7 @@ public final class NodeCommands {
             CurrentOperations current,
             ProcessInfo process,
             Supplier<Usage> usage,
-            Map<String, OutsideStage> stages) {
+            Map<String, SourceStage> stages) {
         Parts on(Member other) {
             return new Parts(other, cursors, current, process, usage, stages);
         }
@@ -44,20 +90,20 @@ public final class NodeCommands {
 
     private NodeCommands() {}
 
-    /** All of them, beside those every process has. */
+    /** Returns the member's commands, without those shared with routers. */
     public static List<Command<?>> of(Parts parts) {
         Member member = parts.member();
         RawDocument start = StartupLog.of(parts.process(), member.settings().clock());
         member.views().show(new FixedCollection("startup_log", 2, new BsonDocument(), () -> List.of(start)));
         LocalCommands local = new LocalCommands(member, of -> documents(parts.on(of)));
         List<Command<?>> all = new ArrayList<>();
-        // A member alone reads what it has now, and keeps it.
+        // A direct snapshot read uses the member's current time.
         SnapshotReads.Times now = (operation, _) -> {
-            new Reading(member).awaitConcern(operation);
+            new SnapshotOpener(member).awaitConcern(operation);
             return new BsonTimestamp(member.views().keepPresent());
         };
         for (Command<?> each : SnapshotReads.wrap(documents(parts), now)) {
-            all.add(new ByDatabase(
+            all.add(new LocalDatabaseSwitch(
                     StateGate.of(each, member),
                     each,
                     local,
@@ -67,9 +113,9 @@ public final class NodeCommands {
         member.transactions().whenEnded(parts.cursors()::killTransaction);
         all.addAll(new ReplicaSetCommands(member).all());
         all.add(StateGate.of(
-                SetCommand.admin(
+                ParsedCommand.admin(
                         "appendOplogNote",
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         fields -> fields.requiredDocument("data").toBson(),
                         (data, operation) -> {
                             member.note(data, operation);
@@ -77,21 +123,21 @@ public final class NodeCommands {
                         }),
                 member));
         all.addAll(new FsyncCommands(member).all());
-        all.addAll(new UpkeepCommands(member).all());
+        all.addAll(new MaintenanceCommands(member).all());
         StoredConcerns concerns = member.concerns();
-        all.add(SetCommand.admin(
+        all.add(ParsedCommand.admin(
                 "getDefaultRWConcern",
-                Needs.Kind.STATELESS,
+                CommandRequirements.Kind.STATELESS,
                 fields -> fields.bool("inMemory", false),
                 (_, _) -> shown(concerns.row(), member)));
         all.add(StateGate.of(
-                SetCommand.admin(
+                ParsedCommand.admin(
                         "setDefaultRWConcern",
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         ConcernDefaults::parse,
                         (wanted, operation) -> shown(Optional.of(concerns.change(wanted, operation)), member)),
                 member));
-        all.addAll(new RuleCommands(member).all());
+        all.addAll(new ClusterSettingsCommands(member).all());
         return List.copyOf(all);
     }
 
@@ -99,10 +145,10 @@ public final class NodeCommands {
         return ConcernDefaults.shown(row, member.settings().clock().wallMillis());
     }
 
-    /** Those about documents, collections and databases of one member's store. */
+    /** Returns the commands that access one store. */
     private static List<Command<?>> documents(Parts parts) {
         Member member = parts.member();
-        Explaining explaining = new Explaining(member, parts.process());
+        QueryExplainer explaining = new QueryExplainer(member, parts.process());
         InsertCommand insert = new InsertCommand(member);
         UpdateCommand update = new UpdateCommand(member);
         DeleteCommand delete = new DeleteCommand(member);
@@ -129,7 +175,7 @@ public final class NodeCommands {
                 new DropCommand(member),
                 new DropDatabaseCommand(member),
                 new DropIndexesCommand(member),
-                new ExplainCommand(explaining, aggregate, new Changing(member)),
+                new ExplainCommand(explaining, aggregate, new UpdateExecutor(member)),
                 new FileMd5Command(aggregate),
                 new FindAndModifyCommand(member),
                 new FindCommand(member, parts.cursors(), aggregate),
@@ -147,8 +193,8 @@ public final class NodeCommands {
         return all;
     }
 
-    private static Map<String, OutsideStage> stages(Parts parts) {
-        Map<String, OutsideStage> stages = new HashMap<>(parts.stages());
+    private static Map<String, SourceStage> stages(Parts parts) {
+        Map<String, SourceStage> stages = new HashMap<>(parts.stages());
         IndexStats indexes = new IndexStats(parts.member());
         stages.put("$indexStats", (opened, _, options, _) -> indexes.stage(opened, options));
         PlanCacheCommands plans = new PlanCacheCommands(parts.member());

@@ -2,7 +2,7 @@ package io.ostraka.node.command;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.time.Clock;
-import io.ostraka.wire.common.ProcessInfo;
+import io.ostraka.command.admin.ProcessInfo;
 import java.time.Instant;
 import java.util.List;
 import org.bson.BsonArray;

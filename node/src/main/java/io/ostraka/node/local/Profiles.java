@@ -9,7 +9,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.view.Views;
-import io.ostraka.wire.command.ProfileStore;
+import io.ostraka.command.dispatch.ProfileStore;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -2,7 +2,7 @@ package io.ostraka.node.lock;
 
 import static io.ostraka.core.error.ErrorCode.LOCK_TIMEOUT;
 
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;

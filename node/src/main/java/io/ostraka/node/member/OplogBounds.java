@@ -6,7 +6,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.OplogTrim;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

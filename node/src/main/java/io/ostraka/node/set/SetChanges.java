@@ -16,7 +16,7 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
 import io.ostraka.storage.Engine;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.ostraka.node.view;
 import static io.ostraka.core.error.ErrorCode.EXCEEDED_TIME_LIMIT;
 
 import io.ostraka.node.apply.Progress;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 
 /**
  * Looks at the catalog again and again until it is as an operation needs it: {@link #note} first, then look, then

@@ -10,7 +10,7 @@ import io.ostraka.query.plan.PlanCache;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Overlay;
 import io.ostraka.storage.ReadView;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 /**
  * Change streams: the oplog as clients see it.
  *
- * <p><b>Way through.</b> {@link io.ostraka.wire.watch.ChangeStreamRequest} is what {@code $changeStream} asks for,
+ * <p><b>Way through.</b> {@link io.ostraka.command.watch.ChangeStreamRequest} is what {@code $changeStream} asks for,
  * {@link io.ostraka.node.watch.ChangeEvents} makes events of rows, {@link io.ostraka.node.watch.ChangeStream} is the cursor:
  * it reads the rows of a View, gives the batch its resume token, and waits for the Applier where there is nothing new.
  *

@@ -15,7 +15,7 @@ import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -8,7 +8,7 @@ import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.View;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.Optional;
 
 /**

@@ -12,7 +12,7 @@ import io.ostraka.node.view.View;
 import io.ostraka.storage.KeyLookup;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -11,7 +11,7 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

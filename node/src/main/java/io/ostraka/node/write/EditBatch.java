@@ -10,7 +10,7 @@ import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.PresentView;
 import io.ostraka.node.view.View;
 import io.ostraka.query.execute.Row;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -15,7 +15,7 @@ import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.execute.Row;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

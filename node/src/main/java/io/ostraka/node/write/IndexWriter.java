@@ -24,9 +24,9 @@ import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
-import io.ostraka.wire.command.Deadline;
-import io.ostraka.wire.command.Examined;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.OperationStats;
+import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -259,7 +259,7 @@ public final class IndexWriter {
     private void tell(CollectionEntry entry, long done, Operation operation) {
         try (View view = parts.views().open()) {
             long total = view.totals(entry).documents();
-            operation.examined().works(new Examined.Work(SCAN, Math.min(done, total), total));
+            operation.examined().works(new OperationStats.Work(SCAN, Math.min(done, total), total));
         }
     }
 

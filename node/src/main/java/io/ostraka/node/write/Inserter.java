@@ -14,7 +14,7 @@ import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.CatalogWatch;
 import io.ostraka.node.view.PresentView;
 import io.ostraka.query.pipeline.OutCollection;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

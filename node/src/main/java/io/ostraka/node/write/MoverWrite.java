@@ -14,7 +14,7 @@ import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import io.ostraka.storage.KeyLookup;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

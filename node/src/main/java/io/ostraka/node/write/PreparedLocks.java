@@ -5,7 +5,7 @@ import io.ostraka.node.lock.LockRecord;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.view.View;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -9,7 +9,7 @@ import io.ostraka.node.view.LaidChanges;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.storage.Overlay;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

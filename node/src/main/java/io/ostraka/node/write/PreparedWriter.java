@@ -8,7 +8,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.lock.LockRecord;
 import io.ostraka.node.view.View;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;

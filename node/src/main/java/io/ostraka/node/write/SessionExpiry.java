@@ -5,7 +5,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.storage.Rows;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

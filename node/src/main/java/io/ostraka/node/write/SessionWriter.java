@@ -16,7 +16,7 @@ import io.ostraka.node.view.CatalogWatch;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.PresentView;
 import io.ostraka.node.view.View;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

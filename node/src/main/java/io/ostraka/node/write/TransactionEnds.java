@@ -7,7 +7,7 @@ import static io.ostraka.core.error.ErrorCode.TRANSACTION_COMMITTED;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.replication.Fate;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.Optional;
 import org.bson.BsonTimestamp;
 

@@ -18,7 +18,7 @@ import io.ostraka.core.placement.KeyRange;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.View;
 import io.ostraka.storage.Overlay;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -8,8 +8,8 @@ import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.Views;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.request.CollectionUuid;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.CollectionUuid;
 import java.util.Optional;
 import java.util.UUID;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.command.Validation;
+import io.ostraka.node.command.maintenance.Validation;
 import io.ostraka.node.view.View;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.storage.Rows;

@@ -10,7 +10,7 @@ import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.plan.FindQuery;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -20,7 +20,7 @@ import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.change.DocumentSum;
-import io.ostraka.node.command.Validation;
+import io.ostraka.node.command.maintenance.Validation;
 import io.ostraka.node.view.KeyWalk;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
@@ -35,7 +35,7 @@ import io.ostraka.query.execute.Execution;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.plan.FindQuery;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -397,7 +397,7 @@ class OwnershipTest {
         inside.get(30, TimeUnit.SECONDS);
         int collection = test.member().views().catalog().get(USERS).ident();
         Operation brief = test.member()
-                .internal("test", io.ostraka.wire.command.Deadline.in(io.ostraka.core.time.Clock.SYSTEM, 50));
+                .internal("test", io.ostraka.core.operation.Deadline.in(io.ostraka.core.time.Clock.SYSTEM, 50));
         assertThatThrownBy(() -> test.member().term().locks().drain(collection, range(80, 90), brief))
                 .isInstanceOf(CommandException.class);
         goOn.complete(null);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.IndexEntry;
-import io.ostraka.node.command.Validation;
+import io.ostraka.node.command.maintenance.Validation;
 import io.ostraka.node.member.TestMember;
 import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.view.View;

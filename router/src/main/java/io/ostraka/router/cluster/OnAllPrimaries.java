@@ -8,12 +8,12 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.ShardAnswer;
 import io.ostraka.router.gather.ShardRequest;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.common.Small;
-import io.ostraka.wire.request.FeatureCompatibilityRequest;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.admin.SimpleCommand;
+import io.ostraka.command.request.FeatureCompatibilityRequest;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.BsonBoolean;
@@ -47,16 +47,16 @@ final class OnAllPrimaries {
 
     List<Command<?>> all() {
         return List.of(
-                new Small(
+                new SimpleCommand(
                         FeatureCompatibilityRequest.NAME,
-                        Needs.admin(FeatureCompatibilityRequest.NAME, Needs.Kind.CONTROL),
+                        CommandRequirements.admin(FeatureCompatibilityRequest.NAME, CommandRequirements.Kind.CONTROL),
                         this::upgradeFormat),
-                new Small("fsync", Needs.admin("fsync", Needs.Kind.CONTROL), this::fsync),
-                new Small(
+                new SimpleCommand("fsync", CommandRequirements.admin("fsync", CommandRequirements.Kind.CONTROL), this::fsync),
+                new SimpleCommand(
                         "fsyncUnlock",
-                        Needs.admin("fsyncUnlock", Needs.Kind.CONTROL),
+                        CommandRequirements.admin("fsyncUnlock", CommandRequirements.Kind.CONTROL),
                         (_, operation) -> new BsonDocument("all", everywhere(UNLOCK, false, operation))),
-                new Small("appendOplogNote", Needs.admin("appendOplogNote", Needs.Kind.WRITE), this::note));
+                new SimpleCommand("appendOplogNote", CommandRequirements.admin("appendOplogNote", CommandRequirements.Kind.WRITE), this::note));
     }
 
     /** The config servers come last, so their format version implies that every shard supports it. */

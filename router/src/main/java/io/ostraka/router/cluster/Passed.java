@@ -7,10 +7,10 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.router.gather.BucketNamespace;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param about what its own field names
  * @param repeatable whether asking twice is the same as asking once
  */
-record Passed(ClusterServices services, String name, About about, Needs.Kind kind, boolean repeatable)
+record Passed(ClusterServices services, String name, About about, CommandRequirements.Kind kind, boolean repeatable)
         implements Command<Optional<Namespace>> {
     enum About {
         COLLECTION,
@@ -40,8 +40,8 @@ record Passed(ClusterServices services, String name, About about, Needs.Kind kin
     }
 
     @Override
-    public Needs needs() {
-        return Needs.admin(name, kind);
+    public CommandRequirements needs() {
+        return CommandRequirements.admin(name, kind);
     }
 
     @Override
@@ -67,7 +67,7 @@ record Passed(ClusterServices services, String name, About about, Needs.Kind kin
         // What has changed is asked for anew; a shard would say so anyway, one round trip later.
         buckets.map(BucketNamespace::series)
                 .or(() -> namespace)
-                .filter(_ -> kind == Needs.Kind.WRITE && about == About.COLLECTION)
+                .filter(_ -> kind == CommandRequirements.Kind.WRITE && about == About.COLLECTION)
                 .ifPresent(services.cache()::forget);
         return Forward.reply(reply);
     }

@@ -19,15 +19,15 @@ import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.DatabasePlacement;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.common.ClusterRules;
-import io.ostraka.wire.common.ConnPoolStatsCommand;
-import io.ostraka.wire.common.DropConnectionsCommand;
-import io.ostraka.wire.common.ProcessInfo;
-import io.ostraka.wire.common.Small;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.admin.ClusterRules;
+import io.ostraka.command.admin.ConnPoolStatsCommand;
+import io.ostraka.command.admin.DropConnectionsCommand;
+import io.ostraka.command.admin.ProcessInfo;
+import io.ostraka.command.admin.SimpleCommand;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,41 +83,41 @@ final class RouterCommands {
         return List.of(
                 ConnPoolStatsCommand.of(client, this::sets),
                 DropConnectionsCommand.of(client),
-                new Small(
+                new SimpleCommand(
                         "flushRouterConfig",
                         List.of("flushrouterconfig"),
-                        Needs.admin("flushRouterConfig", Needs.Kind.CONTROL),
+                        CommandRequirements.admin("flushRouterConfig", CommandRequirements.Kind.CONTROL),
                         (fields, _) -> flush(fields)),
-                new Small(
+                new SimpleCommand(
                         "getDefaultRWConcern",
-                        Needs.admin("getDefaultRWConcern", Needs.Kind.STATELESS),
+                        CommandRequirements.admin("getDefaultRWConcern", CommandRequirements.Kind.STATELESS),
                         this::showConcerns),
-                new Small(
-                        "setDefaultRWConcern", Needs.admin("setDefaultRWConcern", Needs.Kind.WRITE), this::setConcerns),
-                new Small("setQuerySettings", Needs.admin("setQuerySettings", Needs.Kind.WRITE), this::changeSettings),
-                new Small(
+                new SimpleCommand(
+                        "setDefaultRWConcern", CommandRequirements.admin("setDefaultRWConcern", CommandRequirements.Kind.WRITE), this::setConcerns),
+                new SimpleCommand("setQuerySettings", CommandRequirements.admin("setQuerySettings", CommandRequirements.Kind.WRITE), this::changeSettings),
+                new SimpleCommand(
                         "setClusterParameter",
-                        Needs.admin("setClusterParameter", Needs.Kind.WRITE),
+                        CommandRequirements.admin("setClusterParameter", CommandRequirements.Kind.WRITE),
                         this::changeSettings),
-                new Small(
+                new SimpleCommand(
                         "getClusterParameter",
-                        Needs.admin("getClusterParameter", Needs.Kind.STATELESS),
+                        CommandRequirements.admin("getClusterParameter", CommandRequirements.Kind.STATELESS),
                         (fields, operation) -> settings.read(operation).shown(fields.own())),
-                new Small(
+                new SimpleCommand(
                         "setUserWriteBlockMode",
-                        Needs.admin("setUserWriteBlockMode", Needs.Kind.WRITE),
+                        CommandRequirements.admin("setUserWriteBlockMode", CommandRequirements.Kind.WRITE),
                         this::blockWrites),
-                new Small(
+                new SimpleCommand(
                         "removeQuerySettings",
-                        Needs.admin("removeQuerySettings", Needs.Kind.WRITE),
+                        CommandRequirements.admin("removeQuerySettings", CommandRequirements.Kind.WRITE),
                         this::changeSettings),
-                new Small("getShardVersion", Needs.admin("getShardVersion", Needs.Kind.READ), this::version),
-                new Small(
+                new SimpleCommand("getShardVersion", CommandRequirements.admin("getShardVersion", CommandRequirements.Kind.READ), this::version),
+                new SimpleCommand(
                         "getDatabaseVersion",
-                        Needs.admin("getDatabaseVersion", Needs.Kind.READ),
+                        CommandRequirements.admin("getDatabaseVersion", CommandRequirements.Kind.READ),
                         (fields, operation) -> databaseVersion(fields.ownString(), "dbVersion", operation)),
-                new Small("isdbgrid", Needs.NOTHING, (_, _) -> isRouter()),
-                new Small("netstat", Needs.admin("netstat", Needs.Kind.STATELESS), (_, _) -> state()));
+                new SimpleCommand("isdbgrid", CommandRequirements.NOTHING, (_, _) -> isRouter()),
+                new SimpleCommand("netstat", CommandRequirements.admin("netstat", CommandRequirements.Kind.STATELESS), (_, _) -> state()));
     }
 
     private BsonDocument showConcerns(Fields fields, Operation operation) {

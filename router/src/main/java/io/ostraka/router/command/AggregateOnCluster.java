@@ -25,13 +25,13 @@ import io.ostraka.router.gather.TargetCounters;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Target;
 import io.ostraka.router.target.Targeter;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.cursor.BatchReply;
-import io.ostraka.wire.cursor.OpenCursor;
-import io.ostraka.wire.request.AggregateRequest;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.cursor.OpenCursor;
+import io.ostraka.command.request.AggregateRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -69,8 +69,8 @@ final class AggregateOnCluster implements Command<AggregateRequest> {
     }
 
     @Override
-    public Needs needs() {
-        return Needs.read("find");
+    public CommandRequirements needs() {
+        return CommandRequirements.read("find");
     }
 
     @Override

@@ -7,12 +7,12 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.StreamCursor;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.cursor.BatchReply;
-import io.ostraka.wire.request.CatalogRequests.CheckMetadataRequest;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.request.CatalogRequests.CheckMetadataRequest;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -55,8 +55,8 @@ final class CheckMetadataOnCluster implements Command<CheckMetadataOnCluster.Req
     }
 
     @Override
-    public Needs needs() {
-        return Needs.database("checkMetadataConsistency", Needs.Kind.READ);
+    public CommandRequirements needs() {
+        return CommandRequirements.database("checkMetadataConsistency", CommandRequirements.Kind.READ);
     }
 
     @Override

@@ -11,7 +11,7 @@ import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.OpenOnShards;
 import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.routing.DatabaseContents;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

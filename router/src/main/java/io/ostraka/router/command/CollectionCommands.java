@@ -14,17 +14,17 @@ import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.DatabasePlacement;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.request.CappedRequest;
-import io.ostraka.wire.request.CatalogRequests.ClusterDropCollectionRequest;
-import io.ostraka.wire.request.CatalogRequests.ClusterDropDatabaseRequest;
-import io.ostraka.wire.request.CatalogRequests.ClusterRenameRequest;
-import io.ostraka.wire.request.CollectionUuid;
-import io.ostraka.wire.request.CreateRequest;
-import io.ostraka.wire.request.RenameRequest;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.CappedRequest;
+import io.ostraka.command.request.CatalogRequests.ClusterDropCollectionRequest;
+import io.ostraka.command.request.CatalogRequests.ClusterDropDatabaseRequest;
+import io.ostraka.command.request.CatalogRequests.ClusterRenameRequest;
+import io.ostraka.command.request.CollectionUuid;
+import io.ostraka.command.request.CreateRequest;
+import io.ostraka.command.request.RenameRequest;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -38,7 +38,7 @@ import org.bson.BsonString;
  */
 final class CollectionCommands {
     /** A command from its grammar and its rule. */
-    record Of<R>(String name, Needs needs, Function<Fields, R> grammar, BiFunction<R, Operation, RawDocument> rule)
+    record Of<R>(String name, CommandRequirements needs, Function<Fields, R> grammar, BiFunction<R, Operation, RawDocument> rule)
             implements Command<R> {
         @Override
         public R parse(Fields fields) {
@@ -61,22 +61,22 @@ final class CollectionCommands {
 
     List<Command<?>> all() {
         return List.of(
-                new Of<>("create", Needs.write("createCollection"), CreateRequest::parse, this::create),
+                new Of<>("create", CommandRequirements.write("createCollection"), CreateRequest::parse, this::create),
                 new Of<>(
                         "convertToCapped",
-                        Needs.write("convertToCapped"),
+                        CommandRequirements.write("convertToCapped"),
                         CappedRequest::parseConversion,
                         this::capped),
-                new Of<>("cloneCollectionAsCapped", Needs.write("insert"), CappedRequest::parseClone, this::capped),
-                new Of<>("drop", Needs.write("dropCollection"), CollectionCommands::named, this::drop),
+                new Of<>("cloneCollectionAsCapped", CommandRequirements.write("insert"), CappedRequest::parseClone, this::capped),
+                new Of<>("drop", CommandRequirements.write("dropCollection"), CollectionCommands::named, this::drop),
                 new Of<>(
                         "dropDatabase",
-                        Needs.database("dropDatabase", Needs.Kind.WRITE),
+                        CommandRequirements.database("dropDatabase", CommandRequirements.Kind.WRITE),
                         Fields::database,
                         this::dropDatabase),
                 new Of<>(
                         "renameCollection",
-                        Needs.admin("renameCollection", Needs.Kind.WRITE),
+                        CommandRequirements.admin("renameCollection", CommandRequirements.Kind.WRITE),
                         RenameRequest::parse,
                         this::rename));
     }

@@ -8,8 +8,8 @@ import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.MergedCursor;
 import io.ostraka.router.gather.ShardCursor;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.cursor.BatchReply;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.cursor.BatchReply;
 import java.util.List;
 import java.util.Map;
 

@@ -12,12 +12,12 @@ import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Target;
 import io.ostraka.router.target.Targeter;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.request.AggregateRequest;
-import io.ostraka.wire.request.CountRequest;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.request.CountRequest;
 import java.util.List;
 import java.util.Set;
 import org.bson.BsonInt32;
@@ -46,8 +46,8 @@ final class CountOnCluster implements Command<CountRequest> {
     }
 
     @Override
-    public Needs needs() {
-        return Needs.read("find");
+    public CommandRequirements needs() {
+        return CommandRequirements.read("find");
     }
 
     @Override

@@ -6,14 +6,14 @@ import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.FileMd5;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.RulesOfCluster;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.command.Operations;
-import io.ostraka.wire.common.CurrentOperations;
-import io.ostraka.wire.common.ProcessInfo;
-import io.ostraka.wire.request.FileMd5Request;
-import io.ostraka.wire.session.Sessions;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Operations;
+import io.ostraka.command.admin.CurrentOperations;
+import io.ostraka.command.admin.ProcessInfo;
+import io.ostraka.command.request.FileMd5Request;
+import io.ostraka.command.session.Sessions;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -42,7 +42,7 @@ public final class DataCommands {
         all.add(explain);
         all.add(new CollectionCommands.Of<>(
                 "filemd5",
-                Needs.database("find", Needs.Kind.READ),
+                CommandRequirements.database("find", CommandRequirements.Kind.READ),
                 FileMd5Request::parse,
                 (request, operation) -> md5(request, aggregate, operation)));
         all.add(new FindAndModifyOnCluster(services));

@@ -16,13 +16,13 @@ import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Targeter;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.request.AggregateRequest;
-import io.ostraka.wire.request.DistinctRequest;
-import io.ostraka.wire.request.RequestLimits;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.request.DistinctRequest;
+import io.ostraka.command.request.RequestLimits;
 import java.util.List;
 import java.util.TreeSet;
 import org.bson.BsonValue;
@@ -46,8 +46,8 @@ final class DistinctOnCluster implements Command<DistinctRequest> {
     }
 
     @Override
-    public Needs needs() {
-        return Needs.read("find");
+    public CommandRequirements needs() {
+        return CommandRequirements.read("find");
     }
 
     @Override

@@ -18,19 +18,19 @@ import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Target;
 import io.ostraka.router.target.Targeter;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.common.ProcessInfo;
-import io.ostraka.wire.request.AggregateRequest;
-import io.ostraka.wire.request.CountRequest;
-import io.ostraka.wire.request.DeleteRequest;
-import io.ostraka.wire.request.DistinctRequest;
-import io.ostraka.wire.request.ExplainRequest;
-import io.ostraka.wire.request.FindAndModifyRequest;
-import io.ostraka.wire.request.FindRequest;
-import io.ostraka.wire.request.UpdateRequest;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.admin.ProcessInfo;
+import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.request.CountRequest;
+import io.ostraka.command.request.DeleteRequest;
+import io.ostraka.command.request.DistinctRequest;
+import io.ostraka.command.request.ExplainRequest;
+import io.ostraka.command.request.FindAndModifyRequest;
+import io.ostraka.command.request.FindRequest;
+import io.ostraka.command.request.UpdateRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -66,8 +66,8 @@ final class ExplainOnCluster implements Command<ExplainRequest> {
     }
 
     @Override
-    public Needs needs() {
-        return Needs.database("find", Needs.Kind.READ);
+    public CommandRequirements needs() {
+        return CommandRequirements.database("find", CommandRequirements.Kind.READ);
     }
 
     @Override

@@ -20,11 +20,11 @@ import io.ostraka.router.target.Targeter;
 import io.ostraka.router.write.Picker;
 import io.ostraka.router.write.UpsertDocuments;
 import io.ostraka.router.write.WriteTargets;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.request.FindAndModifyRequest;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.FindAndModifyRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,8 +58,8 @@ final class FindAndModifyOnCluster implements Command<FindAndModifyRequest> {
     }
 
     @Override
-    public Needs needs() {
-        return Needs.write("update");
+    public CommandRequirements needs() {
+        return CommandRequirements.write("update");
     }
 
     @Override

@@ -22,13 +22,13 @@ import io.ostraka.router.gather.TargetCounters;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Target;
 import io.ostraka.router.target.Targeter;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.cursor.BatchReply;
-import io.ostraka.wire.request.AggregateRequest;
-import io.ostraka.wire.request.FindRequest;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.request.FindRequest;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -61,8 +61,8 @@ final class FindOnCluster implements Command<FindRequest> {
     }
 
     @Override
-    public Needs needs() {
-        return Needs.read("find");
+    public CommandRequirements needs() {
+        return CommandRequirements.read("find");
     }
 
     @Override

@@ -19,17 +19,17 @@ import io.ostraka.router.gather.MergedCursor;
 import io.ostraka.router.gather.OpenOnShards;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.cursor.BatchReply;
-import io.ostraka.wire.request.CatalogRequests.ChangeCollectionRequest;
-import io.ostraka.wire.request.CollModRequest;
-import io.ostraka.wire.request.CreateIndexesRequest;
-import io.ostraka.wire.request.DropIndexesRequest;
-import io.ostraka.wire.request.ListIndexesRequest;
-import io.ostraka.wire.request.PlanCacheRequest;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.request.CatalogRequests.ChangeCollectionRequest;
+import io.ostraka.command.request.CollModRequest;
+import io.ostraka.command.request.CreateIndexesRequest;
+import io.ostraka.command.request.DropIndexesRequest;
+import io.ostraka.command.request.ListIndexesRequest;
+import io.ostraka.command.request.PlanCacheRequest;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -59,22 +59,22 @@ final class IndexCommands {
 
     List<Command<?>> all() {
         return List.of(
-                new CollectionCommands.Of<>("collMod", Needs.write("collMod"), CollModRequest::parse, this::modify),
+                new CollectionCommands.Of<>("collMod", CommandRequirements.write("collMod"), CollModRequest::parse, this::modify),
                 new CollectionCommands.Of<>(
-                        "createIndexes", Needs.write("createIndex"), CreateIndexesRequest::parse, this::create),
+                        "createIndexes", CommandRequirements.write("createIndex"), CreateIndexesRequest::parse, this::create),
                 new CollectionCommands.Of<>(
-                        "dropIndexes", Needs.write("dropIndex"), DropIndexesRequest::parse, this::drop),
+                        "dropIndexes", CommandRequirements.write("dropIndex"), DropIndexesRequest::parse, this::drop),
                 plans("planCacheClear"),
                 plans("planCacheClearFilters"),
                 plans("planCacheListFilters"),
                 plans("planCacheSetFilter"),
                 new CollectionCommands.Of<>(
-                        "listIndexes", Needs.read("listIndexes"), ListIndexesRequest::parse, this::list));
+                        "listIndexes", CommandRequirements.read("listIndexes"), ListIndexesRequest::parse, this::list));
     }
 
     /** A command about plans, which every shard that has the collection is sent. */
     private Command<?> plans(String name) {
-        return new CollectionCommands.Of<>(name, Needs.read(name), PlanCacheRequest::parse, (request, operation) -> {
+        return new CollectionCommands.Of<>(name, CommandRequirements.read(name), PlanCacheRequest::parse, (request, operation) -> {
             Namespace namespace = new Namespace(request.database(), request.collection());
             return services.retry()
                     .run(

@@ -13,12 +13,12 @@ import io.ostraka.router.gather.OpenOnShards;
 import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.DatabaseContents;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.cursor.BatchReply;
-import io.ostraka.wire.request.ListCollectionsRequest;
-import io.ostraka.wire.request.ListDatabasesRequest;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.request.ListCollectionsRequest;
+import io.ostraka.command.request.ListDatabasesRequest;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -54,12 +54,12 @@ final class ListCommands {
         return List.of(
                 new CollectionCommands.Of<>(
                         "listCollections",
-                        Needs.database("listCollections", Needs.Kind.READ),
+                        CommandRequirements.database("listCollections", CommandRequirements.Kind.READ),
                         ListCollectionsRequest::parse,
                         this::collections),
                 new CollectionCommands.Of<>(
                         "listDatabases",
-                        Needs.admin("listDatabases", Needs.Kind.READ),
+                        CommandRequirements.admin("listDatabases", CommandRequirements.Kind.READ),
                         ListDatabasesRequest::parse,
                         this::databases));
     }

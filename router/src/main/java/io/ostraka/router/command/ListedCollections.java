@@ -6,7 +6,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.OpenOnShards;
 import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.routing.DatabaseContents;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

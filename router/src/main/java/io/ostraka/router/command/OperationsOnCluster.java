@@ -11,12 +11,12 @@ import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.router.gather.ClusterServices;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.command.Operations;
-import io.ostraka.wire.common.Small;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Operations;
+import io.ostraka.command.admin.SimpleCommand;
 import java.util.List;
 import java.util.Map;
 import org.bson.BsonArray;
@@ -47,8 +47,8 @@ final class OperationsOnCluster {
 
     List<Command<?>> all() {
         return List.of(
-                new Small("currentOp", Needs.admin("inprog", Needs.Kind.CONTROL), this::inProgress),
-                new Small("killOp", Needs.admin("killop", Needs.Kind.CONTROL), this::kill));
+                new SimpleCommand("currentOp", CommandRequirements.admin("inprog", CommandRequirements.Kind.CONTROL), this::inProgress),
+                new SimpleCommand("killOp", CommandRequirements.admin("killop", CommandRequirements.Kind.CONTROL), this::kill));
     }
 
     private BsonDocument inProgress(Fields fields, Operation operation) {

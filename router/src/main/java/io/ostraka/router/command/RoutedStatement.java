@@ -6,9 +6,9 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.RoutedTransactions;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.CommandAround;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandDecorator;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,7 +19,7 @@ import java.util.Set;
  *
  * @param <R> the request
  */
-public final class RoutedStatement<R> implements CommandAround<R> {
+public final class RoutedStatement<R> implements CommandDecorator<R> {
     private static final Set<String> ALLOWED = Set.of(
             "aggregate",
             "bulkWrite",

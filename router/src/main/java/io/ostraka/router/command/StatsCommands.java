@@ -11,11 +11,11 @@ import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.request.ValidateMetadataRequest;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.ValidateMetadataRequest;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -64,23 +64,23 @@ final class StatsCommands {
     List<Command<?>> all() {
         return List.of(
                 new CollectionCommands.Of<>(
-                        "collStats", Needs.read("collStats"), StatsCommands::named, this::ofCollection),
+                        "collStats", CommandRequirements.read("collStats"), StatsCommands::named, this::ofCollection),
                 new CollectionCommands.Of<>(
                         "dataSize",
-                        Needs.database("find", Needs.Kind.READ),
+                        CommandRequirements.database("find", CommandRequirements.Kind.READ),
                         fields -> Namespace.parse(fields.ignoreUnknown().ownString()),
                         this::dataSize),
                 new CollectionCommands.Of<>(
                         "dbStats",
-                        Needs.database("dbStats", Needs.Kind.READ),
+                        CommandRequirements.database("dbStats", CommandRequirements.Kind.READ),
                         fields -> fields.ignoreUnknown().database(),
                         this::ofDatabase),
                 new CollectionCommands.Of<>(
                         "validateDBMetadata",
-                        Needs.database("validate", Needs.Kind.READ),
+                        CommandRequirements.database("validate", CommandRequirements.Kind.READ),
                         ValidateMetadataRequest::parse,
                         (_, operation) -> metadata(operation)),
-                new CollectionCommands.Of<>("validate", Needs.read("validate"), StatsCommands::named, this::validate));
+                new CollectionCommands.Of<>("validate", CommandRequirements.read("validate"), StatsCommands::named, this::validate));
     }
 
     /** What any shard says; of a collection on several of them they say the same. */

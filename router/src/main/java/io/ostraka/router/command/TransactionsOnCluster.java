@@ -13,10 +13,10 @@ import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.RoutedTransactions;
 import io.ostraka.router.gather.TransactionCounters;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,8 +51,8 @@ public final class TransactionsOnCluster {
         }
 
         @Override
-        public Needs needs() {
-            return new Needs("none", Needs.Scope.NONE, true, false, Needs.Kind.CONTROL);
+        public CommandRequirements needs() {
+            return new CommandRequirements("none", CommandRequirements.Scope.NONE, true, false, CommandRequirements.Kind.CONTROL);
         }
 
         @Override

@@ -15,17 +15,17 @@ import io.ostraka.router.write.DeleteStatements;
 import io.ostraka.router.write.InsertStatements;
 import io.ostraka.router.write.Statements;
 import io.ostraka.router.write.UpdateStatements;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.cursor.BatchReply;
-import io.ostraka.wire.request.BulkWriteRequest;
-import io.ostraka.wire.request.BulkWriteResults;
-import io.ostraka.wire.request.DeleteRequest;
-import io.ostraka.wire.request.FindRequest;
-import io.ostraka.wire.request.InsertRequest;
-import io.ostraka.wire.request.UpdateRequest;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.request.BulkWriteRequest;
+import io.ostraka.command.request.BulkWriteResults;
+import io.ostraka.command.request.DeleteRequest;
+import io.ostraka.command.request.FindRequest;
+import io.ostraka.command.request.InsertRequest;
+import io.ostraka.command.request.UpdateRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,8 +66,8 @@ final class WriteCommands {
         }
 
         @Override
-        public Needs needs() {
-            return Needs.write("insert");
+        public CommandRequirements needs() {
+            return CommandRequirements.write("insert");
         }
 
         @Override
@@ -104,8 +104,8 @@ final class WriteCommands {
         }
 
         @Override
-        public Needs needs() {
-            return Needs.write("update");
+        public CommandRequirements needs() {
+            return CommandRequirements.write("update");
         }
 
         @Override
@@ -135,8 +135,8 @@ final class WriteCommands {
         }
 
         @Override
-        public Needs needs() {
-            return Needs.write("remove");
+        public CommandRequirements needs() {
+            return CommandRequirements.write("remove");
         }
 
         @Override
@@ -170,8 +170,8 @@ final class WriteCommands {
         }
 
         @Override
-        public Needs needs() {
-            return Needs.admin("bulkWrite", Needs.Kind.WRITE);
+        public CommandRequirements needs() {
+            return CommandRequirements.admin("bulkWrite", CommandRequirements.Kind.WRITE);
         }
 
         @Override

@@ -5,7 +5,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

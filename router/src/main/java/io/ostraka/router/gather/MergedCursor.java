@@ -2,9 +2,9 @@ package io.ostraka.router.gather;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.time.Clock;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.cursor.BatchReply;
-import io.ostraka.wire.cursor.OpenCursor;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.cursor.OpenCursor;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.ostraka.router.gather;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.bson.BsonDocument;

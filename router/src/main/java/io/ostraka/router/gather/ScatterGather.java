@@ -4,7 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.router.remote.Shards;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.List;
 import java.util.Optional;

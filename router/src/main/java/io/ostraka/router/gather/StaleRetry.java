@@ -5,7 +5,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.routing.RoutingCache;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 

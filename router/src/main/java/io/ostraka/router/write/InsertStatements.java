@@ -5,7 +5,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.time.Ids;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.wire.request.InsertRequest;
+import io.ostraka.command.request.InsertRequest;
 import java.util.List;
 import org.bson.BsonObjectId;
 

@@ -8,7 +8,7 @@ import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.WriteScope;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.wire.request.Within;
+import io.ostraka.command.request.Within;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -14,8 +14,8 @@ import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Target;
 import io.ostraka.router.target.Targeter;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.request.Selecting;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.FilteredStatement;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -43,7 +43,7 @@ final class SelectingRoutes {
     }
 
     /** @param upsert nothing for a statement that makes no document */
-    Route of(Selecting statement, int index, Optional<Supplier<Upsert>> upsert, Routing routing) {
+    Route of(FilteredStatement statement, int index, Optional<Supplier<Upsert>> upsert, Routing routing) {
         if (routing.isNowhere()) {
             return new Route.Nothing();
         }
@@ -84,14 +84,14 @@ final class SelectingRoutes {
                 .orElseGet(Route.Nothing::new);
     }
 
-    private Optional<Picker.Found> pick(Selecting statement, Filter filter, int index, Target target, Routing routing) {
+    private Optional<Picker.Found> pick(FilteredStatement statement, Filter filter, int index, Target target, Routing routing) {
         Picker.Query query = new Picker.Query(
                 statement.filter(), filter, statement.sort().orElse(RawDocument.EMPTY), statement.collation());
         return picker.pick(routing, target.shards(), query, index, operation);
     }
 
     /** The statement for one document: it makes none, and its filter matches that one only. */
-    private static RawDocument narrowed(Selecting statement, RawDocument filter) {
+    private static RawDocument narrowed(FilteredStatement statement, RawDocument filter) {
         RawBuilder narrowed = new RawBuilder(statement.raw().size() + filter.size()).put("q", filter);
         RawCursor field = statement.raw().cursor();
         while (field.next()) {

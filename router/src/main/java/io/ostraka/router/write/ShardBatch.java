@@ -6,7 +6,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

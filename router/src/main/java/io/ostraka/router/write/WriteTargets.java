@@ -1,7 +1,7 @@
 package io.ostraka.router.write;
 
 import io.ostraka.core.bson.RawBuilder;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 
 /** What single writes share with batches of them. */

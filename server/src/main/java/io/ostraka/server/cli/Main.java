@@ -7,7 +7,7 @@ import io.ostraka.server.process.StartRefused;
 import io.ostraka.server.process.Version;
 import io.ostraka.storage.FolderRefused;
 import io.ostraka.storage.StorageFailure;
-import io.ostraka.wire.common.ProcessInfo;
+import io.ostraka.command.admin.ProcessInfo;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;

@@ -15,7 +15,7 @@ import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import io.ostraka.wire.common.ProcessHooks;
-import io.ostraka.wire.common.ProcessInfo;
+import io.ostraka.command.admin.ProcessInfo;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

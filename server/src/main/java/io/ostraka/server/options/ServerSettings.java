@@ -5,7 +5,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.node.write.OplogTrim;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
-import io.ostraka.wire.command.SlowSettings;
+import io.ostraka.command.dispatch.SlowSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

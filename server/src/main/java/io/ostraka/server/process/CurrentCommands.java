@@ -3,9 +3,9 @@ package io.ostraka.server.process;
 import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.CommandAround;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandDecorator;
+import io.ostraka.core.operation.Operation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +41,7 @@ final class CurrentCommands {
         return Optional.ofNullable(now.get(name));
     }
 
-    private record Current<R>(Command<R> inner, CurrentCommands commands) implements CommandAround<R> {
+    private record Current<R>(Command<R> inner, CurrentCommands commands) implements CommandDecorator<R> {
         @Override
         @SuppressWarnings("unchecked") // of the same name, so of the same class as the prototype
         public RawDocument run(R request, Operation operation) {

@@ -1,32 +1,32 @@
 package io.ostraka.server.process;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.node.command.OutsideStage;
+import io.ostraka.node.command.support.SourceStage;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.run.QueryLimits;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.wire.auth.UserDirectory;
+import io.ostraka.command.dispatch.UserDirectory;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.wire.command.Admission;
-import io.ostraka.wire.command.ClusterTimeSource;
-import io.ostraka.wire.command.CommandTable;
-import io.ostraka.wire.command.DefaultConcerns;
-import io.ostraka.wire.command.Dispatcher;
-import io.ostraka.wire.command.OpCounters;
-import io.ostraka.wire.command.Operations;
-import io.ostraka.wire.command.QueryRules;
-import io.ostraka.wire.command.SlowOperations;
-import io.ostraka.wire.common.CommonCommands;
-import io.ostraka.wire.common.FailPoints;
-import io.ostraka.wire.common.Parameters;
-import io.ostraka.wire.common.ProcessInfo;
-import io.ostraka.wire.common.Role;
-import io.ostraka.wire.common.Topology;
-import io.ostraka.wire.cursor.CursorRegistry;
+import io.ostraka.command.dispatch.Admission;
+import io.ostraka.core.operation.ClusterTimeSource;
+import io.ostraka.command.dispatch.CommandTable;
+import io.ostraka.command.dispatch.DefaultConcerns;
+import io.ostraka.command.dispatch.Dispatcher;
+import io.ostraka.command.dispatch.OpCounters;
+import io.ostraka.core.operation.Operations;
+import io.ostraka.command.dispatch.QueryRules;
+import io.ostraka.command.dispatch.SlowOperations;
+import io.ostraka.command.admin.CommonCommands;
+import io.ostraka.command.admin.FailPoints;
+import io.ostraka.command.admin.Parameters;
+import io.ostraka.command.admin.ProcessInfo;
+import io.ostraka.command.admin.Role;
+import io.ostraka.command.admin.Topology;
+import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.wire.server.WireServer;
-import io.ostraka.wire.session.SessionEnds;
-import io.ostraka.wire.session.Sessions;
+import io.ostraka.command.session.SessionTerminator;
+import io.ostraka.command.session.Sessions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,7 @@ final class Foundation implements AutoCloseable {
     private final CursorRegistry cursors;
     private final Sessions sessions;
     private volatile Consumer<RawDocument> sessionEnded = _ -> {};
-    private final SessionEnds sessionEnds;
+    private final SessionTerminator sessionEnds;
     private final SlowOperations slow;
     /** What {@code hello} tells that this process is. */
     private volatile Role told;
@@ -70,7 +70,7 @@ final class Foundation implements AutoCloseable {
         cursors = new CursorRegistry(CursorRegistry.Limits.DEFAULT, settings.clock(), settings.ids());
         sessions = new Sessions(
                 Sessions.DEFAULT_MAX, settings.clock(), settings.parameters().sessionTimeout());
-        sessionEnds = new SessionEnds(sessions, cursors, operations, lsid -> sessionEnded.accept(lsid));
+        sessionEnds = new SessionTerminator(sessions, cursors, operations, lsid -> sessionEnded.accept(lsid));
         slow = slow(settings);
     }
 
@@ -110,8 +110,8 @@ final class Foundation implements AutoCloseable {
     }
 
     /** First stages of pipelines whose documents are the process's own. */
-    Map<String, OutsideStage> stages() {
-        OutsideStage shown = (_, _, _, _) -> sessions.shown();
+    Map<String, SourceStage> stages() {
+        SourceStage shown = (_, _, _, _) -> sessions.shown();
         return Map.of("$listLocalSessions", shown, "$listSessions", shown);
     }
 

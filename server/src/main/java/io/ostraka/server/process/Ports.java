@@ -1,6 +1,6 @@
 package io.ostraka.server.process;
 
-import io.ostraka.wire.common.ProcessInfo;
+import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.wire.transport.Acceptor;
 import io.ostraka.wire.transport.FrameBounds;
 import io.ostraka.wire.transport.Sockets;

@@ -1,7 +1,7 @@
 package io.ostraka.server.process;
 
-import io.ostraka.wire.common.Parameters;
-import io.ostraka.wire.session.Sessions;
+import io.ostraka.command.admin.Parameters;
+import io.ostraka.command.session.Sessions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.ostraka.sharding.command;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiFunction;
@@ -19,26 +19,26 @@ import org.bson.BsonDocument;
 public record InternalCommand<R>(
         String name,
         List<String> aliases,
-        Needs.Kind kind,
+        CommandRequirements.Kind kind,
         Function<Fields, R> grammar,
         BiFunction<R, Operation, BsonDocument> rule)
         implements Command<R> {
 
     /** A command of one name. */
     public static <R> InternalCommand<R> of(
-            String name, Needs.Kind kind, Function<Fields, R> grammar, BiFunction<R, Operation, BsonDocument> rule) {
+            String name, CommandRequirements.Kind kind, Function<Fields, R> grammar, BiFunction<R, Operation, BsonDocument> rule) {
         return new InternalCommand<>(name, List.of(), kind, grammar, rule);
     }
 
     /** A command whose older spelling is all in lower case. */
     public static <R> InternalCommand<R> spelled(
-            String name, Needs.Kind kind, Function<Fields, R> grammar, BiFunction<R, Operation, BsonDocument> rule) {
+            String name, CommandRequirements.Kind kind, Function<Fields, R> grammar, BiFunction<R, Operation, BsonDocument> rule) {
         return new InternalCommand<>(name, List.of(name.toLowerCase(Locale.ROOT)), kind, grammar, rule);
     }
 
     @Override
-    public Needs needs() {
-        return Needs.internal(kind);
+    public CommandRequirements needs() {
+        return CommandRequirements.internal(kind);
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.ostraka.sharding.command;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
@@ -16,8 +16,8 @@ import java.util.function.Function;
 public record RawCommand<R>(String name, Function<Fields, R> grammar, BiFunction<R, Operation, RawDocument> rule)
         implements Command<R> {
     @Override
-    public Needs needs() {
-        return Needs.internal(Needs.Kind.CONTROL);
+    public CommandRequirements needs() {
+        return CommandRequirements.internal(CommandRequirements.Kind.CONTROL);
     }
 
     @Override

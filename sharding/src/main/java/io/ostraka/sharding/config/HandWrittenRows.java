@@ -8,11 +8,11 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.SettingsValidator;
 import io.ostraka.sharding.config.zones.ZoneCommands;
 import io.ostraka.sharding.config.zones.Zones;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.request.CatalogRequests.CheckRowsRequest;
-import io.ostraka.wire.request.CatalogRequests.SwitchCollectionRequest;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.CatalogRequests.CheckRowsRequest;
+import io.ostraka.command.request.CatalogRequests.SwitchCollectionRequest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -43,9 +43,9 @@ final class HandWrittenRows {
 
     List<Command<?>> all() {
         return List.of(
-                InternalCommand.of(CheckRowsRequest.NAME, Needs.Kind.READ, CheckRowsRequest::parse, this::check),
+                InternalCommand.of(CheckRowsRequest.NAME, CommandRequirements.Kind.READ, CheckRowsRequest::parse, this::check),
                 InternalCommand.of(
-                        SwitchCollectionRequest.NAME, Needs.Kind.WRITE, SwitchCollectionRequest::parse, this::change));
+                        SwitchCollectionRequest.NAME, CommandRequirements.Kind.WRITE, SwitchCollectionRequest::parse, this::change));
     }
 
     private BsonDocument check(CheckRowsRequest request, Operation operation) {

@@ -15,14 +15,14 @@ import io.ostraka.sharding.ddl.MovePrimary;
 import io.ostraka.sharding.ddl.RenameCollection;
 import io.ostraka.sharding.protocol.MembershipRequests.ConfirmRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.IsChangingRequest;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.request.RoutingRequests.CreateDatabaseRequest;
-import io.ostraka.wire.request.RoutingRequests.GetDatabaseRequest;
-import io.ostraka.wire.request.RoutingRequests.GetRoutingRequest;
-import io.ostraka.wire.request.RoutingRequests.GetShardsRequest;
-import io.ostraka.wire.request.RoutingRequests.RouterPingRequest;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.RoutingRequests.CreateDatabaseRequest;
+import io.ostraka.command.request.RoutingRequests.GetDatabaseRequest;
+import io.ostraka.command.request.RoutingRequests.GetRoutingRequest;
+import io.ostraka.command.request.RoutingRequests.GetShardsRequest;
+import io.ostraka.command.request.RoutingRequests.RouterPingRequest;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonArray;
@@ -62,18 +62,18 @@ final class RoutingCommands {
 
     List<Command<?>> all() {
         return List.of(
-                InternalCommand.of(GetRoutingRequest.NAME, Needs.Kind.READ, GetRoutingRequest::parse, this::routing),
-                InternalCommand.of(GetDatabaseRequest.NAME, Needs.Kind.READ, GetDatabaseRequest::parse, this::database),
+                InternalCommand.of(GetRoutingRequest.NAME, CommandRequirements.Kind.READ, GetRoutingRequest::parse, this::routing),
+                InternalCommand.of(GetDatabaseRequest.NAME, CommandRequirements.Kind.READ, GetDatabaseRequest::parse, this::database),
                 InternalCommand.of(
-                        CreateDatabaseRequest.NAME, Needs.Kind.WRITE, CreateDatabaseRequest::parse, this::create),
-                InternalCommand.of(GetShardsRequest.NAME, Needs.Kind.READ, GetShardsRequest::parse, this::shards),
-                InternalCommand.of(RouterPingRequest.NAME, Needs.Kind.WRITE, RouterPingRequest::parse, this::ping),
-                InternalCommand.of(ConfirmRequest.NAME, Needs.Kind.CONTROL, ConfirmRequest::parse, (_, _) -> {
+                        CreateDatabaseRequest.NAME, CommandRequirements.Kind.WRITE, CreateDatabaseRequest::parse, this::create),
+                InternalCommand.of(GetShardsRequest.NAME, CommandRequirements.Kind.READ, GetShardsRequest::parse, this::shards),
+                InternalCommand.of(RouterPingRequest.NAME, CommandRequirements.Kind.WRITE, RouterPingRequest::parse, this::ping),
+                InternalCommand.of(ConfirmRequest.NAME, CommandRequirements.Kind.CONTROL, ConfirmRequest::parse, (_, _) -> {
                     services.store().confirm();
                     return new BsonDocument();
                 }),
                 InternalCommand.of(
-                        IsChangingRequest.NAME, Needs.Kind.CONTROL, IsChangingRequest::parse, (request, _) -> {
+                        IsChangingRequest.NAME, CommandRequirements.Kind.CONTROL, IsChangingRequest::parse, (request, _) -> {
                             // Whoever leads no more knows nothing of the changes that began since.
                             services.store().confirm();
                             return new BsonDocument(

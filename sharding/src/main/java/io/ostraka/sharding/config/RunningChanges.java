@@ -7,7 +7,7 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.ddl.ReshardCollection;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardProgressRequest;
-import io.ostraka.wire.command.Deadline;
+import io.ostraka.core.operation.Deadline;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

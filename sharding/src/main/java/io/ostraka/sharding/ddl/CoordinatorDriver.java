@@ -18,7 +18,7 @@ import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.catalog.ShapeChanges;
 import io.ostraka.sharding.remote.ShardCaller;
 import io.ostraka.sharding.stats.CopyCounters;
-import io.ostraka.wire.command.Deadline;
+import io.ostraka.core.operation.Deadline;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

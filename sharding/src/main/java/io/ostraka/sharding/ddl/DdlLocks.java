@@ -3,7 +3,7 @@ package io.ostraka.sharding.ddl;
 import static io.ostraka.core.error.ErrorCode.LOCK_TIMEOUT;
 
 import io.ostraka.core.time.Bell;
-import io.ostraka.wire.command.Deadline;
+import io.ostraka.core.operation.Deadline;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -24,9 +24,9 @@ import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.sharding.stats.ShardCounters;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,8 +77,8 @@ public final class Mover implements AutoCloseable {
 
     public List<Command<?>> commands() {
         return List.of(
-                InternalCommand.of(MoveRangeRequest.NAME, Needs.Kind.CONTROL, MoveRangeRequest::parse, this::move),
-                InternalCommand.of(ReceiveRequest.NAME, Needs.Kind.CONTROL, ReceiveRequest::parse, this::receive),
+                InternalCommand.of(MoveRangeRequest.NAME, CommandRequirements.Kind.CONTROL, MoveRangeRequest::parse, this::move),
+                InternalCommand.of(ReceiveRequest.NAME, CommandRequirements.Kind.CONTROL, ReceiveRequest::parse, this::receive),
                 new RawCommand<>(
                         MovePageRequest.NAME,
                         MovePageRequest::parse,
@@ -93,15 +93,15 @@ public final class Mover implements AutoCloseable {
                         MoveSessionsRequest::parse,
                         (request, _) -> feed(request.plan()).sessions(request.afterRecord())),
                 InternalCommand.of(
-                        ReceiveFailedRequest.NAME, Needs.Kind.CONTROL, ReceiveFailedRequest::parse, this::failed),
+                        ReceiveFailedRequest.NAME, CommandRequirements.Kind.CONTROL, ReceiveFailedRequest::parse, this::failed),
                 InternalCommand.of(
                         ReceivedRequest.NAME,
-                        Needs.Kind.CONTROL,
+                        CommandRequirements.Kind.CONTROL,
                         ReceivedRequest::parse,
                         (request, operation) -> received(request.plan().id(), operation)),
                 InternalCommand.of(
                         AbortReceiveRequest.NAME,
-                        Needs.Kind.CONTROL,
+                        CommandRequirements.Kind.CONTROL,
                         AbortReceiveRequest::parse,
                         (request, operation) -> abortReceive(request.plan().id(), operation)));
     }

@@ -9,8 +9,8 @@ import io.ostraka.sharding.shard.PlacementRefresher;
 import io.ostraka.sharding.shard.RangeDeleter;
 import io.ostraka.sharding.stats.ShardCounters;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.wire.command.Deadline;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 

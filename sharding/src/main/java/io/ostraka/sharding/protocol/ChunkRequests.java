@@ -2,7 +2,7 @@ package io.ostraka.sharding.protocol;
 
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PlacementVersion;
-import io.ostraka.wire.command.Fields;
+import io.ostraka.command.dispatch.Fields;
 import java.util.List;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;

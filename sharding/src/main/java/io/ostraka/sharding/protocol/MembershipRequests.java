@@ -2,7 +2,7 @@ package io.ostraka.sharding.protocol;
 
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.wire.command.Fields;
+import io.ostraka.command.dispatch.Fields;
 import java.util.Optional;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;

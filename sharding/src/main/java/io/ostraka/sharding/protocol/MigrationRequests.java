@@ -6,7 +6,7 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.MovePlan;
-import io.ostraka.wire.command.Fields;
+import io.ostraka.command.dispatch.Fields;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

@@ -7,7 +7,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.ReshardPlan;
-import io.ostraka.wire.command.Fields;
+import io.ostraka.command.dispatch.Fields;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

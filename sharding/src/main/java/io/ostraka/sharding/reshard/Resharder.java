@@ -17,10 +17,10 @@ import io.ostraka.sharding.protocol.ReshardingRequests.ReshardSampleRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardSessionsRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardUnblockRequest;
 import io.ostraka.sharding.shard.ShardIdentity;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -116,7 +116,7 @@ public final class Resharder implements AutoCloseable {
 
     private static <R> Command<R> step(
             String name, Function<Fields, R> grammar, BiFunction<R, Operation, BsonDocument> rule) {
-        return InternalCommand.of(name, Needs.Kind.CONTROL, grammar, rule);
+        return InternalCommand.of(name, CommandRequirements.Kind.CONTROL, grammar, rule);
     }
 
     /** Reshardings under way, for {@code $currentOp}. */

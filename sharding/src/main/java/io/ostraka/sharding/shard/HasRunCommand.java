@@ -2,9 +2,9 @@ package io.ostraka.sharding.shard;
 
 import io.ostraka.node.member.Member;
 import io.ostraka.sharding.command.InternalCommand;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.request.ShardWriteRequests.HasRunRequest;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.request.ShardWriteRequests.HasRunRequest;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 
@@ -21,7 +21,7 @@ public final class HasRunCommand {
     public static Command<?> of(Member member) {
         return InternalCommand.of(
                 HasRunRequest.NAME,
-                Needs.Kind.WRITE,
+                CommandRequirements.Kind.WRITE,
                 HasRunRequest::parse,
                 (request, operation) -> new BsonDocument(
                         "ran",

@@ -28,10 +28,10 @@ import io.ostraka.sharding.protocol.IndexRequests.CheckKeyIndexRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.CleanUpRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.DropLeftRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.JoinRequest;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.request.ShardWriteRequests.CreateLikeRequest;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.ShardWriteRequests.CreateLikeRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -102,38 +102,38 @@ public final class PlacementCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of(JoinRequest.NAME, Needs.Kind.WRITE, JoinRequest::parse, this::join),
+                InternalCommand.of(JoinRequest.NAME, CommandRequirements.Kind.WRITE, JoinRequest::parse, this::join),
                 InternalCommand.of(
                         PrepareCollectionRequest.NAME,
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         PrepareCollectionRequest::parse,
                         this::prepare),
                 InternalCommand.of(
-                        CheckKeyIndexRequest.NAME, Needs.Kind.WRITE, CheckKeyIndexRequest::parse, this::checkIndex),
+                        CheckKeyIndexRequest.NAME, CommandRequirements.Kind.WRITE, CheckKeyIndexRequest::parse, this::checkIndex),
                 InternalCommand.of(
-                        CreateCollectionRequest.NAME, Needs.Kind.WRITE, CreateCollectionRequest::parse, this::create),
+                        CreateCollectionRequest.NAME, CommandRequirements.Kind.WRITE, CreateCollectionRequest::parse, this::create),
                 InternalCommand.of(
-                        RefreshPlacementRequest.NAME, Needs.Kind.WRITE, RefreshPlacementRequest::parse, this::refresh),
+                        RefreshPlacementRequest.NAME, CommandRequirements.Kind.WRITE, RefreshPlacementRequest::parse, this::refresh),
                 InternalCommand.of(
-                        DropCollectionRequest.NAME, Needs.Kind.WRITE, DropCollectionRequest::parse, this::drop),
-                InternalCommand.of(ReserveNameRequest.NAME, Needs.Kind.WRITE, ReserveNameRequest::parse, this::reserve),
+                        DropCollectionRequest.NAME, CommandRequirements.Kind.WRITE, DropCollectionRequest::parse, this::drop),
+                InternalCommand.of(ReserveNameRequest.NAME, CommandRequirements.Kind.WRITE, ReserveNameRequest::parse, this::reserve),
                 InternalCommand.of(
-                        RenameCollectionRequest.NAME, Needs.Kind.WRITE, RenameCollectionRequest::parse, this::rename),
+                        RenameCollectionRequest.NAME, CommandRequirements.Kind.WRITE, RenameCollectionRequest::parse, this::rename),
                 InternalCommand.of(
-                        DropDatabaseRequest.NAME, Needs.Kind.WRITE, DropDatabaseRequest::parse, this::dropDatabase),
-                InternalCommand.of(DataSizesRequest.NAME, Needs.Kind.READ, DataSizesRequest::parse, this::sizes),
+                        DropDatabaseRequest.NAME, CommandRequirements.Kind.WRITE, DropDatabaseRequest::parse, this::dropDatabase),
+                InternalCommand.of(DataSizesRequest.NAME, CommandRequirements.Kind.READ, DataSizesRequest::parse, this::sizes),
                 InternalCommand.of(
-                        LeaveDatabaseRequest.NAME, Needs.Kind.WRITE, LeaveDatabaseRequest::parse, this::leave),
+                        LeaveDatabaseRequest.NAME, CommandRequirements.Kind.WRITE, LeaveDatabaseRequest::parse, this::leave),
                 InternalCommand.of(
-                        CreateLikeRequest.NAME, Needs.Kind.WRITE, CreateLikeRequest::parse, this::createLike),
-                InternalCommand.of(UntrackedRequest.NAME, Needs.Kind.WRITE, UntrackedRequest::parse, this::untracked),
+                        CreateLikeRequest.NAME, CommandRequirements.Kind.WRITE, CreateLikeRequest::parse, this::createLike),
+                InternalCommand.of(UntrackedRequest.NAME, CommandRequirements.Kind.WRITE, UntrackedRequest::parse, this::untracked),
                 InternalCommand.of(
                         DropEmptiedRequest.NAME,
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         DropEmptiedRequest::parse,
                         (request, operation) -> dropEmptied(request.namespace(), request.uuid(), operation)),
-                InternalCommand.of(CleanUpRequest.NAME, Needs.Kind.CONTROL, CleanUpRequest::parse, this::cleanUp),
-                InternalCommand.of(DropLeftRequest.NAME, Needs.Kind.WRITE, DropLeftRequest::parse, this::dropLeft));
+                InternalCommand.of(CleanUpRequest.NAME, CommandRequirements.Kind.CONTROL, CleanUpRequest::parse, this::cleanUp),
+                InternalCommand.of(DropLeftRequest.NAME, CommandRequirements.Kind.WRITE, DropLeftRequest::parse, this::dropLeft));
     }
 
     private BsonDocument join(JoinRequest request, Operation operation) {

@@ -5,7 +5,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
-import io.ostraka.node.command.IndexSpecs;
+import io.ostraka.node.command.index.IndexSpecs;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.write.IndexWriter;
 import io.ostraka.query.index.IndexDefinition;
@@ -13,10 +13,10 @@ import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.protocol.IndexRequests.BuildIndexesRequest;
 import io.ostraka.sharding.protocol.IndexRequests.DropShardIndexesRequest;
 import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Deadline;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -55,12 +55,12 @@ public final class ShapeCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of(ShapeRequest.NAME, Needs.Kind.READ, ShapeRequest::parse, this::shape),
+                InternalCommand.of(ShapeRequest.NAME, CommandRequirements.Kind.READ, ShapeRequest::parse, this::shape),
                 InternalCommand.of(
-                        BuildIndexesRequest.NAME, Needs.Kind.WRITE, BuildIndexesRequest::parse, this::createIndexes),
+                        BuildIndexesRequest.NAME, CommandRequirements.Kind.WRITE, BuildIndexesRequest::parse, this::createIndexes),
                 InternalCommand.of(
                         DropShardIndexesRequest.NAME,
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         DropShardIndexesRequest::parse,
                         this::dropIndexes));
     }

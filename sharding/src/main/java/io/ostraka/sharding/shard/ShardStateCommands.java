@@ -15,10 +15,10 @@ import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.consistency.LocalCollection;
 import io.ostraka.sharding.protocol.MembershipRequests.LocalCatalogRequest;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -46,7 +46,7 @@ import org.bson.BsonTimestamp;
 public final class ShardStateCommands {
     /** A command of administrators, from its grammar and its rule. */
     private record Asked<R>(
-            String name, Needs needs, Function<Fields, R> grammar, BiFunction<R, Operation, BsonDocument> rule)
+            String name, CommandRequirements needs, Function<Fields, R> grammar, BiFunction<R, Operation, BsonDocument> rule)
             implements Command<R> {
         @Override
         public R parse(Fields fields) {
@@ -74,13 +74,13 @@ public final class ShardStateCommands {
         return List.of(
                 new Asked<>(
                         "cleanupOrphaned",
-                        Needs.admin("cleanupOrphaned", Needs.Kind.WRITE),
+                        CommandRequirements.admin("cleanupOrphaned", CommandRequirements.Kind.WRITE),
                         this::namespace,
                         this::clean),
-                new Asked<>("shardingState", Needs.admin("shardingState", Needs.Kind.READ), _ -> 1, this::state),
+                new Asked<>("shardingState", CommandRequirements.admin("shardingState", CommandRequirements.Kind.READ), _ -> 1, this::state),
                 InternalCommand.of(
                         LocalCatalogRequest.NAME,
-                        Needs.Kind.READ,
+                        CommandRequirements.Kind.READ,
                         LocalCatalogRequest::parse,
                         (request, _) -> local(request.database())));
     }

@@ -12,11 +12,11 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.Member;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.protocol.IndexRequests.HashVersionRequest;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.common.Small;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.admin.SimpleCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -63,10 +63,10 @@ public final class VersionCommands {
     public List<Command<?>> all() {
         return List.of(
                 InternalCommand.of(
-                        HashVersionRequest.NAME, Needs.Kind.READ, HashVersionRequest::parse, this::hashVersion),
-                new Small("getShardVersion", Needs.admin("getShardVersion", Needs.Kind.READ), this::ofCollection),
-                new Small("getDatabaseVersion", Needs.admin("getDatabaseVersion", Needs.Kind.READ), this::ofDatabase),
-                new Small("checkShardingIndex", Needs.admin("find", Needs.Kind.READ), this::checkIndex));
+                        HashVersionRequest.NAME, CommandRequirements.Kind.READ, HashVersionRequest::parse, this::hashVersion),
+                new SimpleCommand("getShardVersion", CommandRequirements.admin("getShardVersion", CommandRequirements.Kind.READ), this::ofCollection),
+                new SimpleCommand("getDatabaseVersion", CommandRequirements.admin("getDatabaseVersion", CommandRequirements.Kind.READ), this::ofDatabase),
+                new SimpleCommand("checkShardingIndex", CommandRequirements.admin("find", CommandRequirements.Kind.READ), this::checkIndex));
     }
 
     private Optional<CollectionEntry> collection(Fields fields) {

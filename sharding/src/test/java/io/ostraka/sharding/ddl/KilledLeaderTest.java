@@ -20,7 +20,7 @@ import io.ostraka.sharding.catalog.CollectionChanges;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
-import io.ostraka.wire.command.Deadline;
+import io.ostraka.core.operation.Deadline;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;

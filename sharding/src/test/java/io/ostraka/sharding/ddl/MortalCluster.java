@@ -14,7 +14,7 @@ import io.ostraka.sharding.catalog.MemoryStore;
 import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.Reshardings;
-import io.ostraka.wire.command.Deadline;
+import io.ostraka.core.operation.Deadline;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.time.Clock;
-import io.ostraka.wire.command.Deadline;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.message.FrameDecoder;
 import io.ostraka.wire.message.FrameEncoder;

@@ -6,7 +6,7 @@ import static io.ostraka.core.error.ErrorCode.INTERRUPTED;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.wire.command.Deadline;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.wire.transport.ReaderThreads;
 import java.util.ArrayList;
 import java.util.List;

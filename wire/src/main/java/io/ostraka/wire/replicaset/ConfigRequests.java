@@ -2,8 +2,8 @@ package io.ostraka.wire.replicaset;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.wire.command.Deadline;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;

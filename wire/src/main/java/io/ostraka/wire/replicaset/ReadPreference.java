@@ -6,7 +6,7 @@ import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

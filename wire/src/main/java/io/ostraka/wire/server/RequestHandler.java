@@ -1,7 +1,7 @@
 package io.ostraka.wire.server;
 
 import io.ostraka.core.error.CommandException;
-import io.ostraka.wire.command.Client;
+import io.ostraka.core.operation.Client;
 import io.ostraka.wire.message.Message;
 import io.ostraka.wire.message.Reply;
 import java.io.IOException;

@@ -6,10 +6,9 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.wire.auth.ClusterKey;
-import io.ostraka.wire.command.Client;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.command.Operations;
-import io.ostraka.wire.cursor.CursorRegistry;
+import io.ostraka.core.operation.Client;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Operations;
 import io.ostraka.wire.transport.Acceptor;
 import io.ostraka.wire.transport.Link;
 import io.ostraka.wire.transport.ReaderThreads;
@@ -42,7 +41,7 @@ public final class WireServer implements AutoCloseable {
     public record Parts(
             RequestHandler handler,
             Operations operations,
-            CursorRegistry cursors,
+            ServerResources cursors,
             Optional<ClusterKey> clusterKey,
             Clock clock,
             Ids ids,

@@ -8,7 +8,7 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.loop.Loop;
 import io.ostraka.sharding.protocol.ChunkRequests.ChunkSizesRequest;
-import io.ostraka.wire.command.Deadline;
+import io.ostraka.core.operation.Deadline;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

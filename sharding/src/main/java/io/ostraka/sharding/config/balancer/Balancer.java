@@ -14,7 +14,7 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.MigrationRunner;
 import io.ostraka.sharding.ddl.MovePrimary;
 import io.ostraka.sharding.loop.Pause;
-import io.ostraka.wire.command.Deadline;
+import io.ostraka.core.operation.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

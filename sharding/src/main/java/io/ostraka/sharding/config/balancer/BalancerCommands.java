@@ -11,9 +11,9 @@ import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.ShardingSettings;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonBoolean;
@@ -48,12 +48,12 @@ public final class BalancerCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of("balancerStart", Needs.Kind.WRITE, _ -> 1, this::start),
-                InternalCommand.of("balancerStop", Needs.Kind.WRITE, _ -> 1, this::stop),
-                InternalCommand.of("balancerStatus", Needs.Kind.READ, _ -> 1, this::status),
+                InternalCommand.of("balancerStart", CommandRequirements.Kind.WRITE, _ -> 1, this::start),
+                InternalCommand.of("balancerStop", CommandRequirements.Kind.WRITE, _ -> 1, this::stop),
+                InternalCommand.of("balancerStatus", CommandRequirements.Kind.READ, _ -> 1, this::status),
                 InternalCommand.of(
                         "balancerCollectionStatus",
-                        Needs.Kind.READ,
+                        CommandRequirements.Kind.READ,
                         fields -> Namespace.parse(fields.ownString()),
                         this::collectionStatus));
     }

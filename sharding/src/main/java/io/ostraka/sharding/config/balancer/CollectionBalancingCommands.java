@@ -13,10 +13,10 @@ import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.ShardingSettings;
 import io.ostraka.sharding.config.zones.Zones;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -58,11 +58,11 @@ public final class CollectionBalancingCommands {
         return List.of(
                 InternalCommand.of(
                         "configureCollectionBalancing",
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         CollectionBalancingCommands::balancing,
                         this::configure),
                 InternalCommand.of(
-                        "mergeAllChunksOnShard", Needs.Kind.WRITE, CollectionBalancingCommands::merging, this::merge));
+                        "mergeAllChunksOnShard", CommandRequirements.Kind.WRITE, CollectionBalancingCommands::merging, this::merge));
     }
 
     private static BalancingRequest balancing(Fields fields) {

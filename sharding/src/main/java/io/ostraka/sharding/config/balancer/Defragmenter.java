@@ -5,7 +5,7 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

@@ -18,10 +18,10 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.protocol.ChunkRequests.SplitPointsRequest;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -90,19 +90,19 @@ public final class ChunkCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of("split", Needs.Kind.WRITE, ChunkCommands::splitRequest, this::split),
+                InternalCommand.of("split", CommandRequirements.Kind.WRITE, ChunkCommands::splitRequest, this::split),
                 InternalCommand.of(
                         "mergeChunks",
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         fields -> new MergeRequest(Namespace.parse(fields.ownString()), Target.of(fields)),
                         this::merge),
                 InternalCommand.of(
                         "clearJumboFlag",
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         fields -> new MergeRequest(Namespace.parse(fields.ownString()), Target.of(fields)),
                         this::clearJumbo),
-                InternalCommand.spelled("moveChunk", Needs.Kind.WRITE, ChunkCommands::moveRequest, this::moveChunk),
-                InternalCommand.of("moveRange", Needs.Kind.WRITE, ChunkCommands::rangeRequest, this::moveRange));
+                InternalCommand.spelled("moveChunk", CommandRequirements.Kind.WRITE, ChunkCommands::moveRequest, this::moveChunk),
+                InternalCommand.of("moveRange", CommandRequirements.Kind.WRITE, ChunkCommands::rangeRequest, this::moveRange));
     }
 
     private static SplitRequest splitRequest(Fields fields) {

@@ -9,9 +9,9 @@ import io.ostraka.sharding.protocol.ChunkRequests.MoveTopChunkRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.CommitMoveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveDecisionRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.SettleMoveRequest;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonBoolean;
@@ -44,30 +44,30 @@ public final class ChunkCommitCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of(CommitSplitRequest.NAME, Needs.Kind.WRITE, CommitSplitRequest::parse, this::split),
-                InternalCommand.of(MarkJumboRequest.NAME, Needs.Kind.WRITE, MarkJumboRequest::parse, this::jumbo),
+                InternalCommand.of(CommitSplitRequest.NAME, CommandRequirements.Kind.WRITE, CommitSplitRequest::parse, this::split),
+                InternalCommand.of(MarkJumboRequest.NAME, CommandRequirements.Kind.WRITE, MarkJumboRequest::parse, this::jumbo),
                 InternalCommand.of(
                         CommitMoveRequest.NAME,
-                        Needs.Kind.CONTROL,
+                        CommandRequirements.Kind.CONTROL,
                         CommitMoveRequest::parse,
                         (request, _) -> decision(services.plans()
                                 .commit(request.plan(), request.details())
                                 .name())),
                 InternalCommand.of(
                         SettleMoveRequest.NAME,
-                        Needs.Kind.CONTROL,
+                        CommandRequirements.Kind.CONTROL,
                         SettleMoveRequest::parse,
                         (request, _) -> decision(services.plans()
                                 .settle(request.plan(), request.reason())
                                 .name())),
                 InternalCommand.of(
                         MoveDecisionRequest.NAME,
-                        Needs.Kind.CONTROL,
+                        CommandRequirements.Kind.CONTROL,
                         MoveDecisionRequest::parse,
                         (request, _) -> decision(
                                 services.plans().decision(request.plan()).name())),
                 InternalCommand.of(
-                        MoveTopChunkRequest.NAME, Needs.Kind.WRITE, MoveTopChunkRequest::parse, this::moveTop));
+                        MoveTopChunkRequest.NAME, CommandRequirements.Kind.WRITE, MoveTopChunkRequest::parse, this::moveTop));
     }
 
     private BsonDocument split(CommitSplitRequest request, Operation operation) {

@@ -9,11 +9,11 @@ import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.ChangeCollection;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.request.CatalogRequests.ChangeCollectionRequest;
-import io.ostraka.wire.request.CollectionUuid;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.CatalogRequests.ChangeCollectionRequest;
+import io.ostraka.command.request.CollectionUuid;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonBinary;
@@ -41,7 +41,7 @@ public final class ChangeCollectionCommand {
     public static Command<?> of(ConfigServices services) {
         return InternalCommand.of(
                 ChangeCollectionRequest.NAME,
-                Needs.Kind.WRITE,
+                CommandRequirements.Kind.WRITE,
                 ChangeCollectionRequest::parse,
                 new ChangeCollectionCommand(services)::run);
     }

@@ -18,13 +18,13 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.DropCollection;
 import io.ostraka.sharding.ddl.DropDatabase;
 import io.ostraka.sharding.ddl.RenameCollection;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.request.CatalogRequests.ClusterDropCollectionRequest;
-import io.ostraka.wire.request.CatalogRequests.ClusterDropDatabaseRequest;
-import io.ostraka.wire.request.CatalogRequests.ClusterRenameRequest;
-import io.ostraka.wire.request.CollectionUuid;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.CatalogRequests.ClusterDropCollectionRequest;
+import io.ostraka.command.request.CatalogRequests.ClusterDropDatabaseRequest;
+import io.ostraka.command.request.CatalogRequests.ClusterRenameRequest;
+import io.ostraka.command.request.CollectionUuid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +56,7 @@ public final class CollectionCommands {
         return List.of(
                 InternalCommand.of(
                         ClusterDropCollectionRequest.NAME,
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         ClusterDropCollectionRequest::parse,
                         (request, operation) -> new BsonDocument(
                                 "dropped",
@@ -64,14 +64,14 @@ public final class CollectionCommands {
                                         drop(request.namespace(), CollectionUuid.of(operation), operation)))),
                 InternalCommand.of(
                         ClusterDropDatabaseRequest.NAME,
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         ClusterDropDatabaseRequest::parse,
                         (request, operation) -> dropDatabase(request.database(), operation)),
                 InternalCommand.of(
-                        ClusterRenameRequest.NAME, Needs.Kind.WRITE, ClusterRenameRequest::parse, this::rename),
+                        ClusterRenameRequest.NAME, CommandRequirements.Kind.WRITE, ClusterRenameRequest::parse, this::rename),
                 InternalCommand.of(
                         "setAllowMigrations",
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         fields -> new SwitchRequest(
                                 Namespace.parse(fields.ownString()), fields.bool("allowMigrations", true)),
                         this::allowMigrations));

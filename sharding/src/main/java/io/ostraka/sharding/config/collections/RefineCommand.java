@@ -13,11 +13,11 @@ import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.HashSelection;
 import io.ostraka.sharding.ddl.RefineShardKey;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.request.CollectionUuid;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.CollectionUuid;
 import java.util.Optional;
 import org.bson.BsonDocument;
 
@@ -44,8 +44,8 @@ public final class RefineCommand implements Command<RefineCommand.Request> {
     }
 
     @Override
-    public Needs needs() {
-        return Needs.internal(Needs.Kind.WRITE);
+    public CommandRequirements needs() {
+        return CommandRequirements.internal(CommandRequirements.Kind.WRITE);
     }
 
     @Override

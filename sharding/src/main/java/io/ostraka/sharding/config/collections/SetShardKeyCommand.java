@@ -13,10 +13,10 @@ import io.ostraka.sharding.config.resharding.ReshardCommands;
 import io.ostraka.sharding.config.resharding.ReshardingOperations;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonDocument;
@@ -54,8 +54,8 @@ public final class SetShardKeyCommand implements Command<SetShardKeyCommand.Requ
     }
 
     @Override
-    public Needs needs() {
-        return Needs.internal(Needs.Kind.WRITE);
+    public CommandRequirements needs() {
+        return CommandRequirements.internal(CommandRequirements.Kind.WRITE);
     }
 
     @Override

@@ -25,11 +25,11 @@ import io.ostraka.sharding.ddl.InitialChunks;
 import io.ostraka.sharding.ddl.ShardCollection;
 import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
 import io.ostraka.sharding.protocol.IndexRequests.CheckKeyIndexRequest;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.request.CollectionUuid;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.CollectionUuid;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -133,8 +133,8 @@ public final class ShardCollectionCommand implements Command<ShardCollectionComm
     }
 
     @Override
-    public Needs needs() {
-        return Needs.internal(Needs.Kind.WRITE);
+    public CommandRequirements needs() {
+        return CommandRequirements.internal(CommandRequirements.Kind.WRITE);
     }
 
     @Override

@@ -13,10 +13,10 @@ import io.ostraka.sharding.consistency.MetadataCheck;
 import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.ReshardCollection;
 import io.ostraka.sharding.protocol.MembershipRequests.LocalCatalogRequest;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.request.CatalogRequests.CheckMetadataRequest;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.CatalogRequests.CheckMetadataRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,7 +57,7 @@ public final class CheckMetadataCommand {
     public static Command<?> of(ConfigServices services) {
         return InternalCommand.of(
                 CheckMetadataRequest.NAME,
-                Needs.Kind.READ,
+                CommandRequirements.Kind.READ,
                 CheckMetadataRequest::parse,
                 new CheckMetadataCommand(services)::run);
     }

@@ -9,10 +9,10 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.MovePrimary;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -45,8 +45,8 @@ public final class MovePrimaryCommand implements Command<MovePrimaryCommand.Requ
     }
 
     @Override
-    public Needs needs() {
-        return Needs.internal(Needs.Kind.WRITE);
+    public CommandRequirements needs() {
+        return CommandRequirements.internal(CommandRequirements.Kind.WRITE);
     }
 
     @Override

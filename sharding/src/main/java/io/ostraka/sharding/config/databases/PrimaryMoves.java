@@ -16,7 +16,7 @@ import io.ostraka.sharding.protocol.DdlRequests.CreateCollectionRequest;
 import io.ostraka.sharding.protocol.DdlRequests.DropEmptiedRequest;
 import io.ostraka.sharding.protocol.DdlRequests.LeaveDatabaseRequest;
 import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

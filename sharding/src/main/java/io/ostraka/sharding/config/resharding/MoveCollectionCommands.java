@@ -20,9 +20,9 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.ShardCollection;
 import io.ostraka.sharding.ddl.UntrackCollection;
 import io.ostraka.sharding.protocol.DdlRequests.UntrackedRequest;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -64,21 +64,21 @@ public final class MoveCollectionCommands {
         return List.of(
                 InternalCommand.of(
                         "moveCollection",
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         fields -> new Request(
                                 Namespace.parse(fields.ownString()),
                                 Optional.of(new ShardId(fields.requiredString("toShard")))),
                         this::move),
                 InternalCommand.of(
                         "unshardCollection",
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         fields -> new Request(
                                 Namespace.parse(fields.ownString()),
                                 fields.string("toShard").map(ShardId::new)),
                         this::unshard),
                 InternalCommand.of(
                         "untrackUnshardedCollection",
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         fields -> Namespace.parse(fields.ownString()),
                         this::untrack),
                 abort("abortMoveCollection", Purpose.MOVE),
@@ -87,7 +87,7 @@ public final class MoveCollectionCommands {
 
     private Command<?> abort(String name, Purpose purpose) {
         return InternalCommand.of(
-                name, Needs.Kind.WRITE, fields -> Namespace.parse(fields.ownString()), (namespace, operation) -> {
+                name, CommandRequirements.Kind.WRITE, fields -> Namespace.parse(fields.ownString()), (namespace, operation) -> {
                     copies.abort(namespace, purpose, operation);
                     return new BsonDocument();
                 });

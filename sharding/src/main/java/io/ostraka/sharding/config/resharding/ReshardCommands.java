@@ -11,11 +11,11 @@ import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.HashSelection;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardingIsOpenRequest;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.request.CollectionUuid;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.CollectionUuid;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonBoolean;
@@ -58,10 +58,10 @@ public final class ReshardCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of("reshardCollection", Needs.Kind.WRITE, ReshardCommands::request, this::reshard),
+                InternalCommand.of("reshardCollection", CommandRequirements.Kind.WRITE, ReshardCommands::request, this::reshard),
                 InternalCommand.of(
                         "abortReshardCollection",
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         fields -> Namespace.parse(fields.ownString()),
                         (namespace, operation) -> {
                             copies.abort(namespace, Purpose.RESHARD, operation);
@@ -69,7 +69,7 @@ public final class ReshardCommands {
                         }),
                 InternalCommand.of(
                         "commitReshardCollection",
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         fields -> Namespace.parse(fields.ownString()),
                         (namespace, _) -> {
                             copies.commit(namespace, Purpose.RESHARD);
@@ -77,7 +77,7 @@ public final class ReshardCommands {
                         }),
                 InternalCommand.of(
                         "cleanupReshardCollection",
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         fields -> Namespace.parse(fields.ownString()),
                         (namespace, _) -> {
                             copies.cleanUp(namespace);
@@ -85,7 +85,7 @@ public final class ReshardCommands {
                         }),
                 InternalCommand.of(
                         ReshardingIsOpenRequest.NAME,
-                        Needs.Kind.READ,
+                        CommandRequirements.Kind.READ,
                         ReshardingIsOpenRequest::parse,
                         (request, _) -> new BsonDocument(
                                 "open",

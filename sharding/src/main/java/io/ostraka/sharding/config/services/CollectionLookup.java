@@ -5,8 +5,8 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.sharding.catalog.CollectionRow;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.request.CollectionUuid;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.CollectionUuid;
 import java.util.Optional;
 import java.util.UUID;
 import org.bson.BsonBinary;

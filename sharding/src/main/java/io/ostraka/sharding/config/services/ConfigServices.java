@@ -12,8 +12,8 @@ import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.remote.ShardCaller;
-import io.ostraka.wire.command.Deadline;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import org.bson.BsonDocument;
 

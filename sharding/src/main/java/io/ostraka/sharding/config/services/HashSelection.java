@@ -7,7 +7,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.protocol.IndexRequests.HashVersionRequest;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 

@@ -14,7 +14,7 @@ import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.protocol.MigrationRequests.AbortReceiveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveRangeRequest;
 import io.ostraka.sharding.remote.ShardCaller;
-import io.ostraka.wire.command.Deadline;
+import io.ostraka.core.operation.Deadline;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;

@@ -3,7 +3,7 @@ package io.ostraka.sharding.config.services;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED;
 
-import io.ostraka.wire.common.ConcernDefaults;
+import io.ostraka.command.admin.ConcernDefaults;
 import java.time.LocalTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;

@@ -15,11 +15,11 @@ import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.protocol.MembershipRequests.JoinRequest;
 import io.ostraka.storage.Stamp;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
-import io.ostraka.wire.request.FeatureCompatibilityRequest;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.FeatureCompatibilityRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -69,8 +69,8 @@ public final class AddShardCommand implements Command<AddShardCommand.Request> {
     }
 
     @Override
-    public Needs needs() {
-        return Needs.internal(Needs.Kind.WRITE);
+    public CommandRequirements needs() {
+        return CommandRequirements.internal(CommandRequirements.Kind.WRITE);
     }
 
     @Override

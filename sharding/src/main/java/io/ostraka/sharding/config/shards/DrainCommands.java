@@ -7,10 +7,10 @@ import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.stats.TransitionCounters;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -51,31 +51,31 @@ public final class DrainCommands {
         return List.of(
                 InternalCommand.spelled(
                         "removeShard",
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         fields -> new ShardId(fields.ownString()),
                         (id, operation) -> remove(id, operation)),
                 InternalCommand.of(
                         "transitionToDedicatedConfigServer",
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         _ -> ShardId.CONFIG,
                         (id, operation) -> remove(id, operation)),
-                InternalCommand.of("transitionFromDedicatedConfigServer", Needs.Kind.WRITE, _ -> 1, this::becomeShard),
+                InternalCommand.of("transitionFromDedicatedConfigServer", CommandRequirements.Kind.WRITE, _ -> 1, this::becomeShard),
                 step("startShardDraining", (id, _) -> {
                     boolean unused = draining.start(id);
                 }),
                 step("stopShardDraining", (id, _) -> draining.stop(id)),
                 step("commitShardRemoval", this::commit),
-                InternalCommand.of("shardDrainingStatus", Needs.Kind.READ, DrainCommands::named, this::status),
+                InternalCommand.of("shardDrainingStatus", CommandRequirements.Kind.READ, DrainCommands::named, this::status),
                 InternalCommand.of(
                         "getTransitionToDedicatedConfigServerStatus",
-                        Needs.Kind.READ,
+                        CommandRequirements.Kind.READ,
                         _ -> Optional.of(ShardId.CONFIG),
                         this::status));
     }
 
     private static Command<?> step(String name, BiConsumer<ShardId, Operation> rule) {
         return InternalCommand.of(
-                name, Needs.Kind.WRITE, fields -> new ShardId(fields.ownString()), (id, operation) -> {
+                name, CommandRequirements.Kind.WRITE, fields -> new ShardId(fields.ownString()), (id, operation) -> {
                     rule.accept(id, operation);
                     return new BsonDocument();
                 });

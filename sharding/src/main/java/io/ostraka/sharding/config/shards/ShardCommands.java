@@ -7,10 +7,10 @@ import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -40,11 +40,11 @@ public final class ShardCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of("listShards", Needs.Kind.READ, ShardCommands::draining, this::list),
-                InternalCommand.of("getShardMap", Needs.Kind.READ, _ -> 1, this::map),
+                InternalCommand.of("listShards", CommandRequirements.Kind.READ, ShardCommands::draining, this::list),
+                InternalCommand.of("getShardMap", CommandRequirements.Kind.READ, _ -> 1, this::map),
                 InternalCommand.spelled(
                         "enableSharding",
-                        Needs.Kind.WRITE,
+                        CommandRequirements.Kind.WRITE,
                         fields -> new EnableRequest(
                                 fields.ownString(),
                                 fields.string("primaryShard").map(ShardId::new)),

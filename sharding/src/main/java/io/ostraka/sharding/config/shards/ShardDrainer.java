@@ -16,7 +16,7 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.protocol.MembershipRequests.CleanUpRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.DropLeftRequest;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

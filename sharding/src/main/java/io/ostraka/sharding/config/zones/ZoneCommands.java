@@ -20,10 +20,10 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
-import io.ostraka.wire.command.Command;
-import io.ostraka.wire.command.Fields;
-import io.ostraka.wire.command.Needs;
-import io.ostraka.wire.command.Operation;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -66,9 +66,9 @@ public final class ZoneCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of("addShardToZone", Needs.Kind.WRITE, ZoneCommands::shardRequest, this::add),
-                InternalCommand.of("removeShardFromZone", Needs.Kind.WRITE, ZoneCommands::shardRequest, this::remove),
-                InternalCommand.of("updateZoneKeyRange", Needs.Kind.WRITE, ZoneCommands::rangeRequest, this::update));
+                InternalCommand.of("addShardToZone", CommandRequirements.Kind.WRITE, ZoneCommands::shardRequest, this::add),
+                InternalCommand.of("removeShardFromZone", CommandRequirements.Kind.WRITE, ZoneCommands::shardRequest, this::remove),
+                InternalCommand.of("updateZoneKeyRange", CommandRequirements.Kind.WRITE, ZoneCommands::rangeRequest, this::update));
     }
 
     private static ShardRequest shardRequest(Fields fields) {

@@ -1,0 +1,131 @@
+package io.ostraka.command.admin;
+
+import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
+import static io.ostraka.core.error.ErrorCode.NO_SUCH_KEY;
+
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.command.dispatch.Fields;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+
+/**
+ * Cluster parameters and the user write block.
+ *
+ * <pre>
+ * { setClusterParameter: { name: { … } } }  →  { }
+ * { getClusterParameter: name | [ name, … ] | "*" }  →  { clusterParameters: [ { _id: name, … } ] }
+ * { setUserWriteBlockMode: 1, global: b }  →  { }
+ * </pre>
+ *
+ * @param set the explicitly set parameters, by name
+ */
+public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlocked) {
+    static final String DEFAULT_MAX_TIME = "defaultMaxTimeMS";
+
+    private static final String READS = "readOperations";
+
+    /** Pre-images are kept as long as the oplog; their expiry is not configurable. */
+    private static final Map<String, BsonDocument> DEFAULTS = new TreeMap<>(Map.of(
+            "changeStreamOptions",
+            new BsonDocument("preAndPostImages", new BsonDocument("expireAfterSeconds", new BsonString("off"))),
+            DEFAULT_MAX_TIME,
+            new BsonDocument(READS, new BsonInt64(0))));
+
+    static final ClusterParameters NONE = new ClusterParameters(Map.of(), false);
+
+    public ClusterParameters {
+        set = Map.copyOf(set);
+    }
+
+    private static BsonDocument known(String name) {
+        BsonDocument known = DEFAULTS.get(name);
+        if (known == null) {
+            throw NO_SUCH_KEY.because("Unknown server parameter: %s; valid parameters are %s", name, DEFAULTS.keySet());
+        }
+        return known;
+    }
+
+    /** Reads a parameter and its value. */
+    public static BsonDocument parse(Fields fields) {
+        if (!(fields.own() instanceof BsonDocument parameter)
+                || parameter.size() != 1
+                || !(parameter.get(parameter.getFirstKey()) instanceof BsonDocument value)) {
+            throw BAD_VALUE.because("setClusterParameter takes one parameter and its document: {name: {...}}");
+        }
+        String name = parameter.getFirstKey();
+        boolean good = name.equals(DEFAULT_MAX_TIME)
+                ? value.keySet().equals(known(name).keySet())
+                        && value.get(READS).isNumber()
+                        && value.getNumber(READS).longValue() >= 0
+                        && value.getNumber(READS).longValue() <= Integer.MAX_VALUE
+                : value.equals(known(name));
+        if (!good) {
+            throw BAD_VALUE.because(
+                    "Invalid value for cluster parameter %s: %s. Expected a document such as %s.",
+                    name, value, known(name));
+        }
+        return parameter;
+    }
+
+    ClusterParameters with(BsonDocument parameter) {
+        Map<String, BsonDocument> changed = new TreeMap<>(set);
+        parameter.forEach((name, value) -> changed.put(name, value.asDocument()));
+        return new ClusterParameters(changed, writesBlocked);
+    }
+
+    ClusterParameters blocking(boolean blocked) {
+        return new ClusterParameters(set, blocked);
+    }
+
+    /** The default {@code maxTimeMS} of reads, or 0 for none. */
+    long readMaxTimeMillis() {
+        BsonDocument limit = set.get(DEFAULT_MAX_TIME);
+        return limit == null ? 0 : limit.getNumber(READS).longValue();
+    }
+
+    /** The reply of {@code getClusterParameter}. */
+    BsonDocument shown(BsonValue asked) {
+        List<String> names = new ArrayList<>();
+        if (asked.equals(new BsonString("*"))) {
+            names.addAll(DEFAULTS.keySet());
+        } else if (asked instanceof BsonArray array) {
+            array.forEach(name -> names.add(parameterName(name)));
+        } else {
+            names.add(parameterName(asked));
+        }
+        BsonArray shown = new BsonArray();
+        for (String name : names) {
+            BsonDocument one = new BsonDocument("_id", new BsonString(name));
+            one.putAll(set.getOrDefault(name, known(name)));
+            shown.add(one);
+        }
+        return new BsonDocument("clusterParameters", shown);
+    }
+
+    BsonDocument toStored() {
+        BsonDocument all = new BsonDocument();
+        set.forEach(all::append);
+        return new BsonDocument("set", all).append("writesBlocked", BsonBoolean.valueOf(writesBlocked));
+    }
+
+    static ClusterParameters of(BsonDocument stored) {
+        Map<String, BsonDocument> set = new TreeMap<>();
+        stored.getDocument("set").forEach((name, value) -> set.put(name, value.asDocument()));
+        return new ClusterParameters(set, stored.getBoolean("writesBlocked").getValue());
+    }
+
+    private static String parameterName(BsonValue name) {
+        if (!name.isString()) {
+            throw ErrorCode.TYPE_MISMATCH.because("getClusterParameter takes a string or an array of strings");
+        }
+        return name.asString().getValue();
+    }
+}

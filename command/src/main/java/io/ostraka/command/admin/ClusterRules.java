@@ -1,0 +1,85 @@
+package io.ostraka.command.admin;
+
+import static io.ostraka.core.error.ErrorCode.USER_WRITES_BLOCKED;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.command.dispatch.QueryRules;
+import java.util.Optional;
+import java.util.Set;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+
+/** Query settings and cluster parameters, stored in one document of {@code config.settings}. */
+public record ClusterRules(QuerySettings queries, ClusterParameters parameters) implements QueryRules {
+    public static final String ID = "ClusterRules";
+
+    public static final ClusterRules NONE = new ClusterRules(QuerySettings.EMPTY, ClusterParameters.NONE);
+
+    private static final String PARAMETERS = "parameters";
+    private static final Set<String> READS = Set.of("find", "aggregate", "count", "distinct", "dbHash");
+
+    public ClusterRules with(QuerySettings.Wanted wanted) {
+        return new ClusterRules(queries.with(wanted), parameters);
+    }
+
+    /** Returns a copy with a parameter from {@link ClusterParameters#parse}. */
+    public ClusterRules with(BsonDocument parameter) {
+        return new ClusterRules(queries, parameters.with(parameter));
+    }
+
+    public ClusterRules blocking(boolean writes) {
+        return new ClusterRules(queries, parameters.blocking(writes));
+    }
+
+    /** The reply of {@code getClusterParameter}. */
+    public BsonDocument shown(BsonValue names) {
+        return parameters.shown(names);
+    }
+
+    public BsonDocument toStored() {
+        return new BsonDocument("_id", new BsonString(ID))
+                .append("shapes", queries.toStored())
+                .append(PARAMETERS, parameters.toStored());
+    }
+
+    public static ClusterRules of(BsonDocument stored) {
+        return new ClusterRules(
+                QuerySettings.of(stored.getArray("shapes")), ClusterParameters.of(stored.getDocument(PARAMETERS)));
+    }
+
+    @Override
+    public Optional<RawDocument> apply(String database, RawDocument request) {
+        if (parameters.writesBlocked() && endsByWriting(request)) {
+            checkWrite(database);
+        }
+        Optional<RawDocument> ruled = queries.apply(database, request);
+        long millis = parameters.readMaxTimeMillis();
+        if (millis == 0 || !READS.contains(request.firstName()) || request.find("maxTimeMS") != null) {
+            return ruled;
+        }
+        RawDocument whole = ruled.orElse(request);
+        return Optional.of(new RawBuilder(whole.size() + 32)
+                .elements(whole)
+                .put("maxTimeMS", millis)
+                .build());
+    }
+
+    /** Whether the request is an aggregate that ends in {@code $out} or {@code $merge}. */
+    private static boolean endsByWriting(RawDocument request) {
+        return "aggregate".equals(request.firstName())
+                && request.get("pipeline") instanceof BsonArray pipeline
+                && !pipeline.isEmpty()
+                && pipeline.getLast() instanceof BsonDocument last
+                && (last.containsKey("$out") || last.containsKey("$merge"));
+    }
+
+    @Override
+    public void checkWrite(String database) {
+        if (parameters.writesBlocked() && !QuerySettings.OWN_DATABASES.contains(database)) {
+            throw USER_WRITES_BLOCKED.because("User writes blocked by setUserWriteBlockMode");
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package io.ostraka.command.admin;
+
+import io.ostraka.wire.common.ProcessHooks;
+import io.ostraka.wire.common.RecentLog;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Ids;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandTable;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.OpCounters;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Operations;
+import io.ostraka.command.dispatch.SlowOperations;
+import io.ostraka.command.cursor.CursorRegistry;
+import io.ostraka.command.cursor.GetMoreCommand;
+import io.ostraka.command.cursor.KillCursorsCommand;
+import io.ostraka.wire.server.WireServer;
+import io.ostraka.command.session.SessionTerminator;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonValue;
+
+/** Creates the commands that members and routers share. */
+public final class CommonCommands {
+    /**
+     * The commands' dependencies.
+     *
+     * @param sessionsKilled receives each executed session kill, to forward it
+     * @param filters compiles a {@code currentOp} filter
+     * @param server empty until the server has started
+     * @param sections additional {@code serverStatus} sections
+     */
+    public record Parts(
+            ProcessInfo process,
+            Role role,
+            Topology topology,
+            Clock clock,
+            Ids ids,
+            Operations operations,
+            CursorRegistry cursors,
+            SessionTerminator sessions,
+            Consumer<Operation> sessionsKilled,
+            SlowOperations slow,
+            RecentLog log,
+            ProcessHooks hooks,
+            Parameters parameters,
+            Function<RawDocument, Predicate<RawDocument>> filters,
+            Supplier<CommandTable> table,
+            Supplier<OpCounters> counters,
+            Supplier<Optional<WireServer>> server,
+            Map<String, Supplier<? extends BsonValue>> sections) {}
+
+    private CommonCommands() {}
+
+    /** Returns the shared commands except those of {@link #ofOperations}. */
+    public static List<Command<?>> of(Parts parts) {
+        List<Command<?>> all = new ArrayList<>();
+        all.add(new HelloCommand(
+                false, parts.role(), parts.topology(), parts.sessions().sessions(), parts.clock()));
+        all.add(new HelloCommand(
+                true, parts.role(), parts.topology(), parts.sessions().sessions(), parts.clock()));
+        all.add(new GetMoreCommand(parts.cursors()));
+        all.add(new KillCursorsCommand(parts.cursors()));
+        all.add(new ServerStatusCommand(parts.process(), parts.clock(), sections(parts)));
+        List<Parameters.Parameter> parameters = new ArrayList<>(new LogVerbosity(parts.hooks()).parameters());
+        parameters.add(Parameters.Parameter.number(
+                "cursorTimeoutMillis",
+                CursorRegistry.Limits.DEFAULT.idle().toMillis(),
+                1,
+                Long.MAX_VALUE / 1_000_000,
+                millis -> parts.cursors().keepIdle(Duration.ofMillis(millis))));
+        Parameters table = parts.parameters().with(parameters);
+        table.start();
+        all.addAll(new ParameterCommands(table).all());
+        all.addAll(new SessionCommands(parts.sessions(), parts.sessionsKilled(), parts.ids()).all());
+        all.add(new ProfileCommand(parts.slow(), parts.filters()));
+        all.addAll(new ServerInfoCommands(parts.process(), parts.clock(), parts.log(), parts.hooks(), parts.table()).all());
+        return List.copyOf(all);
+    }
+
+    /** Returns the process-local {@code currentOp}, {@code killOp} and {@code top}, which routers do not use. */
+    public static List<Command<?>> ofOperations(Parts parts) {
+        List<Command<?>> all = new ArrayList<>(
+                new OperationCommands(currentOperations(parts), parts.operations(), parts.filters()).all());
+        all.add(new SimpleCommand(
+                "top",
+                CommandRequirements.admin("top", CommandRequirements.Kind.STATELESS),
+                (_, _) -> parts.counters().get().usage().toBson()));
+        return List.copyOf(all);
+    }
+
+    /** Returns the source of {@code $currentOp}. */
+    public static CurrentOperations currentOperations(Parts parts) {
+        return new CurrentOperations(parts.process(), parts.operations(), parts.server(), parts.clock());
+    }
+
+    private static Map<String, Supplier<? extends BsonValue>> sections(Parts parts) {
+        Map<String, Supplier<? extends BsonValue>> sections = new LinkedHashMap<>();
+        sections.put(
+                "connections",
+                () -> parts.server()
+                        .get()
+                        .map(server -> server.counters().connections())
+                        .orElseGet(BsonDocument::new));
+        sections.put(
+                "network",
+                () -> parts.server()
+                        .get()
+                        .map(server -> server.counters().network())
+                        .orElseGet(BsonDocument::new));
+        sections.put("opcounters", () -> parts.counters().get().toBson());
+        sections.put("opLatencies", () -> parts.counters().get().usage().latencies());
+        sections.put("mem", ProcessMemory::status);
+        sections.put("memoryBudget", ProcessMemory::budget);
+        sections.put(
+                "logicalSessionRecordCache",
+                () -> new BsonDocument(
+                                "activeSessionsCount",
+                                new BsonInt64(parts.sessions().sessions().size()))
+                        .append("sessionsCollectionJobCount", new BsonInt32(0))); // there is no such collection
+        sections.put(
+                "metrics",
+                () -> new BsonDocument(
+                                "cursor",
+                                new BsonDocument(
+                                        "open",
+                                        new BsonDocument(
+                                                "total",
+                                                new BsonInt64(parts.cursors().count()))))
+                        .append("commands", parts.counters().get().ofCommands()));
+        sections.put("ostraka", () -> ServerStatusCommand.ostraka(parts.process()));
+        sections.putAll(parts.sections());
+        return sections;
+    }
+}

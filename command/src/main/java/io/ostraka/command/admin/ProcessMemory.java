@@ -1,0 +1,63 @@
+package io.ostraka.command.admin;
+
+import com.sun.management.OperatingSystemMXBean;
+import io.ostraka.core.memory.MemoryBudget;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.jspecify.annotations.NullMarked;
+
+/** Measures the memory of this process and its machine. Values that the platform does not provide are omitted. */
+@NullMarked
+final class ProcessMemory {
+    private ProcessMemory() {}
+
+    /** The {@code mem} section of {@code serverStatus}, in megabytes. */
+    static BsonDocument status() {
+        BsonDocument section = new BsonDocument("bits", new BsonInt32(Long.SIZE));
+        megabytes("/proc/self/status", "VmRSS").ifPresent(size -> section.put("resident", new BsonInt32(size)));
+        megabytes("/proc/self/status", "VmSize").ifPresent(size -> section.put("virtual", new BsonInt32(size)));
+        return section.append("supported", BsonBoolean.valueOf(section.containsKey("resident")));
+    }
+
+    /** The {@code memoryBudget} section of {@code serverStatus}. */
+    static BsonDocument budget() {
+        MemoryBudget budget = MemoryBudget.HEAP;
+        BsonDocument section = new BsonDocument("limitBytes", new BsonInt64(budget.capacity()));
+        for (MemoryBudget.Use use : MemoryBudget.Use.values()) {
+            section.put(
+                    use.label(),
+                    new BsonDocument("reservedBytes", new BsonInt64(budget.reserved(use)))
+                            .append("limitBytes", new BsonInt64(budget.limit(use)))
+                            .append("waiting", new BsonInt32(budget.waiting(use))));
+        }
+        return section;
+    }
+
+    static long machineMegabytes() {
+        return megabytes("/proc/meminfo", "MemTotal").map(Integer::longValue).orElseGet(ProcessMemory::limitMegabytes);
+    }
+
+    /** The container's limit, or the machine's memory outside a container. */
+    static long limitMegabytes() {
+        return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize() >> 20;
+    }
+
+    private static Optional<Integer> megabytes(String file, String field) {
+        try {
+            return Files.readAllLines(Path.of(file), StandardCharsets.ISO_8859_1).stream()
+                    .filter(line -> line.startsWith(field + ":"))
+                    .findFirst()
+                    .map(line -> (int) (Long.parseLong(line.replaceAll("\\D", "")) >> 10));
+        } catch (IOException unavailable) {
+            return Optional.empty();
+        }
+    }
+}

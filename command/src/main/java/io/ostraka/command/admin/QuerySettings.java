@@ -1,0 +1,258 @@
+package io.ostraka.command.admin;
+
+import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
+import static io.ostraka.core.error.ErrorCode.QUERY_REJECTED_BY_SETTINGS;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.QueryRules;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+
+/**
+ * Index hints and rejections by query shape.
+ *
+ * <pre>
+ * { setQuerySettings: { find | distinct | aggregate: …, $db } | hash, settings: { indexHints?, reject?, queryFramework?, comment? } }
+ *   →  { queryShapeHash, settings, representativeQuery? }
+ * { removeQuerySettings: query | hash }  →  { }
+ * { aggregate: 1, pipeline: [ { $querySettings: { showDebugQueryShape? } } ], cursor: {} }
+ * </pre>
+ *
+ * @param byHash the {@code $querySettings} documents by shape hash
+ */
+public record QuerySettings(Map<String, BsonDocument> byHash) {
+    public static final QuerySettings EMPTY = new QuerySettings(Map.of());
+
+    /** The size limit of all settings, which share one document. */
+    private static final int BYTES_MAX = 8 << 20;
+
+    /** Internal databases, which cannot have query settings. */
+    static final Set<String> OWN_DATABASES = Set.of("admin", "config", "local");
+
+    private static final Set<String> FRAMEWORKS = Set.of("classic", "sbe");
+
+    public QuerySettings {
+        byHash = new LinkedHashMap<>(byHash);
+    }
+
+    /** A requested change. Without settings, it removes those of the shape. */
+    public record Wanted(String hash, Optional<BsonDocument> query, Optional<BsonDocument> settings) {
+        /** Parses {@code setQuerySettings}. */
+        public static Wanted set(Fields fields) {
+            BsonDocument settings = fields.requiredDocument("settings").toBson();
+            check(settings);
+            return of(fields, Optional.of(settings));
+        }
+
+        public static Wanted remove(Fields fields) {
+            return of(fields, Optional.empty());
+        }
+
+        private static Wanted of(Fields fields, Optional<BsonDocument> settings) {
+            BsonValue own = fields.own();
+            if (own.isString() && own.asString().getValue().matches("[0-9A-F]{64}")) {
+                return new Wanted(own.asString().getValue(), Optional.empty(), settings);
+            }
+            if (!own.isDocument() || !(own.asDocument().get("$db") instanceof BsonString database)) {
+                throw BAD_VALUE.because(
+                        "Query settings require a find, distinct or aggregate command with $db, or a queryShapeHash");
+            }
+            if (OWN_DATABASES.contains(database.getValue())) {
+                throw ErrorCode.location(
+                        8584900, "query settings cannot be set for queries on %s", database.getValue());
+            }
+            BsonDocument query = own.asDocument();
+            CommandShape shape = CommandShape.of(database.getValue(), RawDocument.of(query))
+                    .orElseThrow(
+                            () -> BAD_VALUE.because("query settings can only be set for find, distinct and aggregate"));
+            return new Wanted(shape.hash(), Optional.of(query), settings);
+        }
+
+        private static void check(BsonDocument settings) {
+            settings.forEach((name, value) -> {
+                boolean good = switch (name) {
+                    case "indexHints" -> hints(value).stream().allMatch(Wanted::isHint);
+                    case "reject" -> value.isBoolean();
+                    case "queryFramework" ->
+                        value.isString() && FRAMEWORKS.contains(value.asString().getValue());
+                    case "comment" -> true;
+                    default -> false;
+                };
+                if (!good) {
+                    throw BAD_VALUE.because(
+                            "'settings' accepts indexHints: [{ns: {db, coll}, allowedIndexes: […]}], reject: true or "
+                                    + "false, queryFramework: \"classic\" or \"sbe\", and comment; found %s: %s",
+                            name, value);
+                }
+            });
+        }
+
+        private static boolean isHint(BsonValue hint) {
+            return hint instanceof BsonDocument document
+                    && document.get("ns") instanceof BsonDocument ns
+                    && ns.get("db") instanceof BsonString
+                    && ns.get("coll") instanceof BsonString
+                    && document.get("allowedIndexes") instanceof BsonArray indexes
+                    && indexes.stream().allMatch(index -> index.isString() || index.isDocument());
+        }
+    }
+
+    private static BsonArray hints(BsonValue value) {
+        return value instanceof BsonArray array ? array : new BsonArray(List.of(value));
+    }
+
+    /** Applies a change. Throws BadValue for an unknown hash or empty settings. */
+    public QuerySettings with(Wanted wanted) {
+        Map<String, BsonDocument> changed = new LinkedHashMap<>(byHash);
+        if (wanted.settings().isEmpty()) {
+            changed.remove(wanted.hash());
+            return new QuerySettings(changed);
+        }
+        BsonDocument before = byHash.get(wanted.hash());
+        if (before == null && wanted.query().isEmpty()) {
+            throw BAD_VALUE.because(
+                    "Query shape %s has no settings. Specify the query instead of its hash.", wanted.hash());
+        }
+        BsonDocument settings = before == null
+                ? new BsonDocument()
+                : before.getDocument("settings").clone();
+        settings.putAll(wanted.settings().get());
+        if (BsonBoolean.FALSE.equals(settings.get("reject"))) {
+            settings.remove("reject");
+        }
+        if (settings.containsKey("indexHints")) {
+            settings.put("indexHints", hints(settings.get("indexHints")));
+        }
+        if (settings.isEmpty()) {
+            throw ErrorCode.location(7746604, "Query settings cannot be empty; use removeQuerySettings to remove them");
+        }
+        BsonDocument shown =
+                new BsonDocument("queryShapeHash", new BsonString(wanted.hash())).append("settings", settings);
+        wanted.query()
+                .map(BsonValue.class::cast)
+                .or(() -> Optional.ofNullable(before).map(each -> each.get("representativeQuery")))
+                .ifPresent(query -> shown.append("representativeQuery", query));
+        changed.put(wanted.hash(), shown);
+        QuerySettings all = new QuerySettings(changed);
+        if (new RawBuilder().put("all", all.toStored()).size() > BYTES_MAX) {
+            throw BAD_VALUE.because("Query settings exceed the limit of %d MB; remove some first", BYTES_MAX >> 20);
+        }
+        return all;
+    }
+
+    /** Stored as an array, because top-level field names cannot start with a dollar sign. */
+    BsonArray toStored() {
+        return new BsonArray(List.copyOf(byHash.values()));
+    }
+
+    static QuerySettings of(BsonArray stored) {
+        Map<String, BsonDocument> all = new LinkedHashMap<>();
+        stored.forEach(
+                row -> all.put(row.asDocument().getString("queryShapeHash").getValue(), row.asDocument()));
+        return new QuerySettings(all);
+    }
+
+    /** The documents of {@code $querySettings}. */
+    public List<RawDocument> rows(BsonValue options) {
+        if (!(options instanceof BsonDocument document)
+                || !Set.of("showDebugQueryShape").containsAll(document.keySet())) {
+            throw ErrorCode.IDL_UNKNOWN_FIELD.because(
+                    "$querySettings takes {showDebugQueryShape: true or false}, not %s", options);
+        }
+        boolean debug = new Fields("$querySettings", "admin", RawDocument.of(document), Map.of())
+                .bool("showDebugQueryShape", false);
+        return byHash.values().stream()
+                .map(row -> RawDocument.of(debug ? withShape(row) : row))
+                .toList();
+    }
+
+    private static BsonDocument withShape(BsonDocument row) {
+        BsonDocument shown = row.clone();
+        if (row.get("representativeQuery") instanceof BsonDocument query) {
+            CommandShape.of(query.getString("$db").getValue(), RawDocument.of(query))
+                    .ifPresent(shape -> shown.append("debugQueryShape", shape.document()));
+        }
+        return shown;
+    }
+
+    /** Returns the request with its settings added, or empty if it has none. */
+    Optional<RawDocument> apply(String database, RawDocument request) {
+        if (byHash.isEmpty() || OWN_DATABASES.contains(database)) {
+            return Optional.empty();
+        }
+        if ("explain".equals(request.firstName()) && request.find("explain").isDocument()) {
+            RawDocument inner = request.find("explain").document().compact();
+            return settings(database, inner).map(settings -> {
+                RawBuilder whole = new RawBuilder(request.size() + 256);
+                RawCursor field = request.cursor();
+                while (field.next()) {
+                    if (field.nameEquals("explain")) {
+                        whole.put("explain", carrying(inner, settings));
+                    } else {
+                        whole.element(field);
+                    }
+                }
+                return whole.build();
+            });
+        }
+        return settings(database, request).map(settings -> {
+            if (BsonBoolean.TRUE.equals(settings.get("reject"))) {
+                throw QUERY_REJECTED_BY_SETTINGS.because("Query rejected by admin query settings");
+            }
+            return carrying(request, settings);
+        });
+    }
+
+    private Optional<BsonDocument> settings(String database, RawDocument command) {
+        return CommandShape.of(database, command)
+                .map(shape -> byHash.get(shape.hash()))
+                .map(row -> row.getDocument("settings"));
+    }
+
+    private static RawDocument carrying(RawDocument command, BsonDocument settings) {
+        return new RawBuilder(command.size() + 256)
+                .elements(command)
+                .put(QueryRules.FIELD, settings)
+                .build();
+    }
+
+    /** Returns the settings in a request or in the command it explains. */
+    public static Optional<BsonDocument> carriedBy(RawDocument request) {
+        RawCursor own = request.find(QueryRules.FIELD);
+        if (own == null
+                && "explain".equals(request.firstName())
+                && request.find("explain").isDocument()) {
+            own = request.find("explain").document().find(QueryRules.FIELD);
+        }
+        return Optional.ofNullable(own)
+                .filter(RawCursor::isDocument)
+                .map(each -> each.document().toBson());
+    }
+
+    /** The indexes that a request's settings allow, by collection. */
+    public static Map<String, BsonArray> indexes(BsonDocument settings) {
+        Map<String, BsonArray> allowed = new LinkedHashMap<>();
+        if (settings.containsKey("indexHints")) {
+            for (BsonValue hint : hints(settings.get("indexHints"))) {
+                BsonDocument ns = hint.asDocument().getDocument("ns");
+                allowed.put(
+                        ns.getString("db").getValue() + "."
+                                + ns.getString("coll").getValue(),
+                        hint.asDocument().getArray("allowedIndexes"));
+            }
+        }
+        return allowed;
+    }
+}

@@ -1,0 +1,98 @@
+package io.ostraka.command.admin;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.time.Clock;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.bson.BsonBoolean;
+import org.bson.BsonDateTime;
+import org.bson.BsonDocument;
+import org.bson.BsonDouble;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+
+/**
+ * {@code serverStatus}: numbers about the process, in sections.
+ *
+ * <pre>{ serverStatus: 1, section: 0|1, … }  →  { host, version, process, pid, uptime…, section: {…}, … }</pre>
+ *
+ * A section named with zero or false is left out. Unknown names are ignored.
+ */
+final class ServerStatusCommand implements Command<ServerStatusCommand.Request> {
+    record Request(java.util.Set<String> left) {}
+
+    private final ProcessInfo process;
+    private final Clock clock;
+    private final Map<String, Supplier<? extends BsonValue>> sections;
+
+    ServerStatusCommand(ProcessInfo process, Clock clock, Map<String, Supplier<? extends BsonValue>> sections) {
+        this.process = process;
+        this.clock = clock;
+        this.sections = new LinkedHashMap<>(sections);
+    }
+
+    @Override
+    public String name() {
+        return "serverStatus";
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.cluster("serverStatus", CommandRequirements.Kind.STATELESS);
+    }
+
+    @Override
+    public Request parse(Fields fields) {
+        fields.ignoreUnknown();
+        java.util.Set<String> left = new java.util.HashSet<>();
+        RawCursor cursor = fields.body().cursor();
+        cursor.next();
+        while (cursor.next()) {
+            boolean off = cursor.isNumber() && cursor.value().asNumber().doubleValue() == 0
+                    || cursor.value().equals(BsonBoolean.FALSE);
+            if (off) {
+                left.add(cursor.name());
+            }
+        }
+        return new Request(left);
+    }
+
+    @Override
+    public RawDocument run(Request request, Operation operation) {
+        long millis = (clock.nanos() - process.startedNanos()) / 1_000_000;
+        RawBuilder reply = new RawBuilder(4096)
+                .put("host", process.host())
+                .put("version", ProcessInfo.COMPATIBLE_VERSION)
+                .put("process", process.name())
+                .put("pid", process.pid())
+                .put("uptime", new BsonDouble(millis / 1000))
+                .put("uptimeMillis", new BsonInt64(millis))
+                .put("uptimeEstimate", new BsonInt64(millis / 1000))
+                .put("localTime", new BsonDateTime(clock.wallMillis()));
+        sections.forEach((name, section) -> {
+            if (!request.left().contains(name)) {
+                BsonValue numbers = section.get();
+                boolean none =
+                        numbers.isDocument() && numbers.asDocument().isEmpty(); // Some sections exist only on a primary.
+                if (!none) {
+                    reply.put(name, numbers);
+                }
+            }
+        });
+        return reply.build();
+    }
+
+    /** The {@code ostraka} section, with the actual version. */
+    static BsonDocument ostraka(ProcessInfo process) {
+        return new BsonDocument("version", new BsonString(process.version()))
+                .append("git", new BsonString(process.git()));
+    }
+}

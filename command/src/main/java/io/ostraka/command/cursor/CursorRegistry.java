@@ -1,0 +1,282 @@
+package io.ostraka.command.cursor;
+
+import io.ostraka.wire.server.ServerResources;
+import static io.ostraka.core.error.ErrorCode.CURSOR_IN_USE;
+import static io.ostraka.core.error.ErrorCode.CURSOR_KILLED;
+import static io.ostraka.core.error.ErrorCode.CURSOR_NOT_FOUND;
+import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION;
+import static io.ostraka.core.error.ErrorCode.RESOURCE_EXHAUSTED;
+import static io.ostraka.core.error.ErrorCode.UNAUTHORIZED;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Ids;
+import io.ostraka.core.operation.Operation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+
+/**
+ * The open cursors of a process, limited in number and idle time. A cursor serves one request at a time. Thread-safe.
+ */
+public final class CursorRegistry implements AutoCloseable, ServerResources {
+    /** The maximum number of open cursors, and their idle timeout. */
+    public record Limits(int maxOpen, Duration idle) {
+        public static final Limits DEFAULT = new Limits(50_000, Duration.ofMinutes(10));
+    }
+
+    /** A cursor's description for {@code currentOp} and {@code serverStatus}. */
+    public record Shown(long id, String namespace, Optional<RawDocument> lsid, RawDocument opened, boolean pinned) {}
+
+    private final Limits limits;
+    private final Clock clock;
+    private final Ids ids;
+    private final Map<Long, Entry> open = new ConcurrentHashMap<>();
+    private volatile Duration idle;
+    private volatile boolean closed;
+
+    public CursorRegistry(Limits limits, Clock clock, Ids ids) {
+        this.limits = limits;
+        idle = limits.idle();
+        this.clock = clock;
+        this.ids = ids;
+    }
+
+    /** Sets the idle timeout. */
+    public void keepIdle(Duration longest) {
+        idle = longest;
+    }
+
+    /** Returns the first batch, and registers the cursor unless it is exhausted or {@code single} is set. */
+    public RawDocument open(
+            OpenCursor cursor,
+            String namespace,
+            BatchReply batch,
+            boolean single,
+            boolean noTimeout,
+            Operation operation) {
+        boolean keep = false;
+        try {
+            boolean ended = cursor.fill(batch.chargedTo(operation, single), operation);
+            if (ended || single) {
+                return batch.finish(0);
+            }
+            long id = add(new Entry(cursor, namespace, operation, noTimeout));
+            keep = true;
+            return batch.finish(id);
+        } finally {
+            if (!keep) {
+                cursor.close();
+            }
+        }
+    }
+
+    private long add(Entry entry) {
+        if (closed || open.size() >= limits.maxOpen()) {
+            throw RESOURCE_EXHAUSTED.because(
+                    "Cannot open a cursor: the limit of %d is reached. Close unused cursors.", open.size());
+        }
+        entry.reserveBuffers();
+        while (true) {
+            long id = ids.random() & Long.MAX_VALUE;
+            if (id != 0 && open.putIfAbsent(id, entry) == null) {
+                entry.usedAt = clock.nanos();
+                return id;
+            }
+        }
+    }
+
+    /** Continues a cursor: {@code getMore}. */
+    public RawDocument next(long id, String namespace, int maxDocuments, Operation operation) {
+        Entry entry = open.get(id);
+        if (entry == null) {
+            throw CURSOR_NOT_FOUND.because("cursor id %d not found", id);
+        }
+        if (!entry.namespace.equals(namespace)) {
+            throw UNAUTHORIZED.because(
+                    "Requested getMore on namespace '%s', but cursor belongs to a different namespace %s",
+                    namespace, entry.namespace);
+        }
+        entry.checkSession(id, operation);
+        entry.take(id, operation);
+        boolean ended = true;
+        try {
+            BatchReply batch = BatchReply.next(namespace, maxDocuments).chargedTo(operation, false);
+            boolean exhausted = entry.cursor.fill(batch, operation);
+            if (!exhausted) {
+                entry.reserveBuffers();
+            }
+            ended = exhausted;
+            return batch.finish(ended ? 0 : id);
+        } finally {
+            entry.usedAt = clock.nanos();
+            if (entry.giveBack(ended)) {
+                open.remove(id, entry);
+                entry.close();
+            }
+        }
+    }
+
+    /** Kills a cursor, or returns false if it is unknown. A cursor in use closes when its request ends. */
+    public boolean kill(long id) {
+        Entry entry = open.remove(id);
+        if (entry == null) {
+            return false;
+        }
+        if (entry.end()) {
+            entry.close();
+        }
+        return true;
+    }
+
+    /** Ends a cursor if it is of that namespace: {@code killCursors}. */
+    public boolean kill(long id, String namespace) {
+        Entry entry = open.get(id);
+        return entry != null && entry.namespace.equals(namespace) && kill(id);
+    }
+
+    /** Ends all cursors of a session. */
+    public void killSession(RawDocument lsid) {
+        killIf(entry -> entry.lsid.filter(lsid::equals).isPresent());
+    }
+
+    /** Ends the cursors that were opened in a transaction. */
+    public void killTransaction(RawDocument lsid, long number) {
+        killIf(entry -> entry.lsid.filter(lsid::equals).isPresent() && entry.isOf(number));
+    }
+
+    /** Ends all cursors of a namespace, as when a collection is dropped. */
+    public void killNamespace(String namespace) {
+        killIf(entry -> entry.namespace.equals(namespace));
+    }
+
+    /** Closes the cursors that have timed out. */
+    @Override public void closeIdle() {
+        long now = clock.nanos();
+        killIf(entry -> !entry.noTimeout && entry.user == null && now - entry.usedAt > idle.toNanos());
+    }
+
+    private void killIf(Predicate<Entry> which) {
+        List<Long> found = new ArrayList<>();
+        open.forEach((id, entry) -> {
+            if (which.test(entry)) {
+                found.add(id);
+            }
+        });
+        found.forEach(this::kill);
+    }
+
+    public int count() {
+        return open.size();
+    }
+
+    public List<Shown> all() {
+        List<Shown> all = new ArrayList<>();
+        open.forEach(
+                (id, entry) -> all.add(new Shown(id, entry.namespace, entry.lsid, entry.opened, entry.user != null)));
+        return List.copyOf(all);
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        killIf(entry -> true);
+    }
+
+    private static final class Entry {
+        private final OpenCursor cursor;
+        private final String namespace;
+        private final Optional<RawDocument> lsid;
+        private final OptionalLong transaction;
+        private final RawDocument opened;
+        private final boolean noTimeout;
+        private volatile long usedAt;
+        private volatile Operation user;
+        private boolean ended;
+        private final MemoryBudget.Reservation memory = MemoryBudget.HEAP.open(MemoryBudget.Use.RETAINED);
+
+        Entry(OpenCursor cursor, String namespace, Operation opener, boolean noTimeout) {
+            this.cursor = cursor;
+            this.namespace = namespace;
+            this.lsid = opener.options().lsid();
+            this.transaction = opener.isInTransaction() ? opener.options().txnNumber() : OptionalLong.empty();
+            this.opened = opener.request();
+            this.noTimeout = noTimeout;
+        }
+
+        /** Charges what the cursor holds between requests. Idle cursors may stay for minutes, so this does not wait. */
+        void reserveBuffers() {
+            long bytes = Math.max(0, opened.size() + cursor.bufferedBytes() - RequestMemory.EXEMPT_BYTES);
+            memory.shrinkTo(bytes);
+            if (!memory.growTo(bytes, Clock.SYSTEM, 0, () -> {})) {
+                throw RequestMemory.exhausted("keep a cursor", bytes);
+            }
+        }
+
+        void close() {
+            memory.close();
+            cursor.close();
+        }
+
+        boolean isOf(long number) {
+            return transaction.isPresent() && transaction.getAsLong() == number;
+        }
+
+        void checkSession(long id, Operation operation) {
+            boolean inOther = operation.isInTransaction()
+                    ? !isOf(operation.options().txnNumber().orElseThrow())
+                    : transaction.isPresent();
+            if (inOther) {
+                throw OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
+                        "Cannot run getMore on cursor %d: it was created in a different transaction context", id);
+            }
+            boolean other = lsid.isPresent()
+                    && operation.options().lsid().isPresent()
+                    && !lsid.equals(operation.options().lsid());
+            if (other) {
+                throw UNAUTHORIZED.because("cursor id %d was opened in another session", id);
+            }
+        }
+
+        synchronized void take(long id, Operation operation) {
+            if (ended) {
+                throw CURSOR_NOT_FOUND.because("cursor id %d not found", id);
+            }
+            if (user != null) {
+                throw CURSOR_IN_USE.because("cursor id %d is already in use", id);
+            }
+            user = operation;
+        }
+
+        /** Whether the caller must close the cursor. */
+        synchronized boolean giveBack(boolean hasEnded) {
+            user = null;
+            boolean close = ended || hasEnded;
+            ended = close;
+            return close;
+        }
+
+        /** Whether the caller must close the cursor; otherwise its user will. */
+        synchronized boolean end() {
+            boolean first = !ended;
+            ended = true;
+            if (user != null) {
+                user.kill(CURSOR_KILLED.because("cursor was killed"));
+                return false;
+            }
+            return first;
+        }
+    }
+
+    /** Returns the command that opened a cursor, if the cursor is still open. */
+    public Optional<RawDocument> originatingCommand(long id) {
+        return Optional.ofNullable(open.get(id)).map(entry -> entry.opened);
+    }
+}

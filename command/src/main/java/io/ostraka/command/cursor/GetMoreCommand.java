@@ -1,0 +1,63 @@
+package io.ostraka.command.cursor;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import java.util.OptionalInt;
+import org.bson.BsonInt64;
+import org.bson.BsonValue;
+
+/**
+ * {@code getMore}: the next batch of a cursor.
+ *
+ * <pre>{ getMore: long, collection: name, batchSize: n?, maxTimeMS: n? }  →  { cursor: { nextBatch, id, ns } }</pre>
+ *
+ * Without a batch size, as much as fits into 16 MB.
+ */
+public final class GetMoreCommand implements Command<GetMoreCommand.Request> {
+    public record Request(long id, String namespace, OptionalInt batchSize) {}
+
+    private final CursorRegistry cursors;
+
+    public GetMoreCommand(CursorRegistry cursors) {
+        this.cursors = cursors;
+    }
+
+    @Override
+    public String name() {
+        return "getMore";
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return new CommandRequirements("find", CommandRequirements.Scope.DATABASE, false, false, CommandRequirements.Kind.READ);
+    }
+
+    @Override
+    public Request parse(Fields fields) {
+        BsonValue id = fields.own();
+        if (!(id instanceof BsonInt64)) {
+            throw io.ostraka.core.error.ErrorCode.TYPE_MISMATCH.because(
+                    "BSON field 'getMore.getMore' is the wrong type, expected type 'long'");
+        }
+        String collection = fields.requiredString("collection");
+        if (collection.isEmpty()) {
+            throw io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE.because("Collection names cannot be empty");
+        }
+        OptionalInt batchSize = fields.count("batchSize");
+        if (batchSize.isPresent() && batchSize.getAsInt() == 0) {
+            batchSize = OptionalInt.empty();
+        }
+        fields.raw("term");
+        fields.raw("lastKnownCommittedOpTime");
+        return new Request(id.asInt64().getValue(), fields.database() + "." + collection, batchSize);
+    }
+
+    @Override
+    public RawDocument run(Request request, Operation operation) {
+        return cursors.next(
+                request.id(), request.namespace(), request.batchSize().orElse(Integer.MAX_VALUE), operation);
+    }
+}

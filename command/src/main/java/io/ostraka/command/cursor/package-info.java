@@ -1,0 +1,4 @@
+/**
+ * Open cursors and their batches.
+ */
+package io.ostraka.command.cursor;

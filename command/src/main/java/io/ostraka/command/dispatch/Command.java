@@ -1,0 +1,37 @@
+package io.ostraka.command.dispatch;
+
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.bson.RawDocument;
+import java.util.List;
+
+/**
+ * A database command. The dispatcher handles authorization, deadlines, metrics, error replies and the cluster time.
+ *
+ * @param <R> the parsed request
+ */
+public interface Command<R> {
+    /** The name as MongoDB writes it. */
+    String name();
+
+    /** Other spellings that mean the same, as {@code ismaster} for {@code isMaster}. */
+    default List<String> aliases() {
+        return List.of();
+    }
+
+    /** The privilege and server state that the command requires. */
+    CommandRequirements needs();
+
+    /** Whether it may be a statement of a multi-document transaction. */
+    default boolean inTransactions() {
+        return false;
+    }
+
+    /**
+     * Parses and validates the request. Unread fields are rejected afterwards, unless {@link Fields#ignoreUnknown} was
+     * called.
+     */
+    R parse(Fields fields);
+
+    /** Runs the command on the caller's thread, and returns the reply without {@code ok}. May block. */
+    RawDocument run(R request, Operation operation);
+}

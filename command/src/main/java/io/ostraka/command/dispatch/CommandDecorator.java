@@ -1,0 +1,33 @@
+package io.ostraka.command.dispatch;
+
+import java.util.List;
+
+/** A decorator that shares another command's name, requirements and parser. */
+public interface CommandDecorator<R> extends Command<R> {
+    Command<R> inner();
+
+    @Override
+    default String name() {
+        return inner().name();
+    }
+
+    @Override
+    default List<String> aliases() {
+        return inner().aliases();
+    }
+
+    @Override
+    default CommandRequirements needs() {
+        return inner().needs();
+    }
+
+    @Override
+    default boolean inTransactions() {
+        return inner().inTransactions();
+    }
+
+    @Override
+    default R parse(Fields fields) {
+        return inner().parse(fields);
+    }
+}

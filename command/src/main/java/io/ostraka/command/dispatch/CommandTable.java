@@ -1,0 +1,103 @@
+package io.ostraka.command.dispatch;
+
+import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_FOUND;
+import static io.ostraka.core.error.ErrorCode.SEARCH_NOT_ENABLED;
+
+import io.ostraka.core.check.Check;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The immutable registry of a process's commands. */
+public final class CommandTable {
+    private final TreeMap<String, Command<?>> byName = new TreeMap<>();
+    private final Map<String, Command<?>> bySpelling = new HashMap<>();
+    private final Map<String, String> elsewhere;
+
+    /** Unsupported commands, with the reason or an alternative. */
+    private static final Map<String, String> NEVER = never(Map.of(
+            "Server-side JavaScript is not supported; use an aggregation pipeline", "mapReduce mapreduce",
+            "Access control is not implemented",
+                    "authenticate createRole createUser dropAllRolesFromDatabase dropAllUsersFromDatabase dropRole dropUser"
+                            + " getAuditConfig grantPrivilegesToRole grantRolesToRole grantRolesToUser"
+                            + " invalidateUserCache logApplicationMessage logout revokePrivilegesFromRole"
+                            + " revokeRolesFromRole revokeRolesFromUser rotateCertificates saslContinue saslStart"
+                            + " setAuditConfig updateRole updateUser",
+            "Shard key analysis is not implemented", "analyzeShardKey configureQueryAnalyzer",
+            "Queryable Encryption is not supported; use client-side field level encryption",
+                    "cleanupStructuredEncryptionData compactStructuredEncryptionData"));
+
+    /** Commands that exist only in Atlas. */
+    private static final Set<String> OF_SEARCH =
+            Set.of("createSearchIndexes", "dropSearchIndex", "listSearchIndexes", "updateSearchIndex");
+
+    private static Map<String, String> never(Map<String, String> namesByReason) {
+        Map<String, String> reasons = new HashMap<>();
+        namesByReason.forEach((reason, names) -> {
+            for (String name : names.split(" ")) {
+                reasons.put(name, reason);
+            }
+        });
+        return Map.copyOf(reasons);
+    }
+
+    private CommandTable(Collection<? extends Command<?>> commands, Map<String, String> elsewhere) {
+        this.elsewhere = Map.copyOf(elsewhere);
+        for (Command<?> command : commands) {
+            Check.that(byName.put(command.name(), command) == null, "command " + command.name() + " stands once");
+            add(command.name(), command);
+            command.aliases().forEach(alias -> add(alias, command));
+        }
+    }
+
+    private void add(String spelling, Command<?> command) {
+        Check.that(bySpelling.put(spelling, command) == null, "spelling " + spelling + " means one command");
+    }
+
+    public static CommandTable of(Collection<? extends Command<?>> commands) {
+        return new CommandTable(commands, Map.of());
+    }
+
+    public static CommandTable of(Command<?>... commands) {
+        return new CommandTable(List.of(commands), Map.of());
+    }
+
+    /** Returns a table with additional commands. */
+    public CommandTable and(Collection<? extends Command<?>> more) {
+        List<Command<?>> all = new ArrayList<>(byName.values());
+        all.addAll(more);
+        return new CommandTable(all, elsewhere);
+    }
+
+    /** Returns a table that adds advice to the errors for the given unknown commands. */
+    public CommandTable elsewhere(Map<String, String> advice) {
+        return new CommandTable(byName.values(), advice);
+    }
+
+    public Optional<Command<?>> find(String spelling) {
+        return Optional.ofNullable(bySpelling.get(spelling));
+    }
+
+    /** Returns a command, or throws CommandNotFound (SearchNotEnabled for Atlas commands). */
+    public Command<?> get(String spelling) {
+        Command<?> command = bySpelling.get(spelling);
+        if (command == null && OF_SEARCH.contains(spelling)) {
+            throw SEARCH_NOT_ENABLED.because("%s is available only in Atlas. Use a text index and $text.", spelling);
+        }
+        if (command == null) {
+            String advice = elsewhere.getOrDefault(spelling, NEVER.get(spelling));
+            throw COMMAND_NOT_FOUND.because("no such command: '%s'%s", spelling, advice == null ? "" : ". " + advice);
+        }
+        return command;
+    }
+
+    /** All commands, sorted by name. */
+    public Collection<Command<?>> all() {
+        return java.util.Collections.unmodifiableCollection(byName.values());
+    }
+}

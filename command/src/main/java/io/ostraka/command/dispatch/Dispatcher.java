@@ -1,0 +1,359 @@
+package io.ostraka.command.dispatch;
+
+import io.ostraka.core.operation.Client;
+import io.ostraka.core.operation.ClusterTimeSource;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Operations;
+import static io.ostraka.core.error.ErrorCode.CLUSTER_TIME_FAILS_RATE_LIMITER;
+import static io.ostraka.core.error.ErrorCode.INTERNAL_ERROR;
+import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION;
+import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
+import static io.ostraka.core.error.ErrorCode.UNAUTHORIZED;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.time.Clock;
+import io.ostraka.wire.message.Message;
+import io.ostraka.wire.message.Reply;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.bson.BsonDocument;
+import org.bson.BsonInvalidOperationException;
+import org.bson.BsonTimestamp;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks up, authorizes, parses and runs commands on the caller's thread, and converts results and exceptions to
+ * replies. Thread-safe.
+ */
+public final class Dispatcher {
+    private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
+
+    /** How far ahead a client's {@code $clusterTime} may be: a year, as in MongoDB. */
+    private static final long DRIFT_SECONDS = 365L * 24 * 3_600;
+
+    private static final int ADDED_BYTES = 192;
+
+    /** Commands with a read concern. */
+    private static final Set<String> READS = Set.of("aggregate", "count", "distinct", "find");
+
+    /** Commit and abort take a write concern; statements in a transaction do not. */
+    private static final Set<String> ENDS = Set.of("abortTransaction", "commitTransaction");
+
+    /** Commands on {@code admin} that write to user databases. */
+    private static final Set<String> OF_USERS = Set.of("bulkWrite", "renameCollection");
+
+    /** State change errors, which make drivers refresh their topology. */
+    private static final Set<ErrorCode> OF_STATE = Set.of(
+            ErrorCode.PRIMARY_STEPPED_DOWN,
+            ErrorCode.LEGACY_NOT_PRIMARY,
+            ErrorCode.NOT_WRITABLE_PRIMARY,
+            ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE,
+            ErrorCode.NOT_PRIMARY_NO_SECONDARY_OK,
+            ErrorCode.NOT_PRIMARY_OR_SECONDARY);
+
+    private final CommandTable table;
+    private final Permissions users;
+    private final ClusterTimeSource time;
+    private final Clock clock;
+    private final Operations operations;
+    private final OpCounters counters = new OpCounters();
+    private final SlowOperations slow;
+    private final Admission admission;
+    private final KnownSessions sessions;
+    private final DefaultConcerns concerns;
+    private volatile QueryRules rules = QueryRules.NONE;
+    private volatile Optional<Supplier<BsonDocument>> topologyVersion = Optional.empty();
+
+    /** Creates a dispatcher without default concerns. */
+    public Dispatcher(
+            CommandTable table,
+            Permissions users,
+            ClusterTimeSource time,
+            Clock clock,
+            Operations operations,
+            SlowOperations slow,
+            Admission admission,
+            KnownSessions sessions) {
+        this(table, users, time, clock, operations, slow, admission, sessions, DefaultConcerns.NONE);
+    }
+
+    public Dispatcher(
+            CommandTable table,
+            Permissions users,
+            ClusterTimeSource time,
+            Clock clock,
+            Operations operations,
+            SlowOperations slow,
+            Admission admission,
+            KnownSessions sessions,
+            DefaultConcerns concerns) {
+        this.concerns = concerns;
+        this.table = table;
+        this.users = users;
+        this.time = time;
+        this.clock = clock;
+        this.operations = operations;
+        this.slow = slow;
+        this.admission = admission;
+        this.sessions = sessions;
+    }
+
+    /** Sets the source of the {@code topologyVersion} in state change errors. */
+    public void tellStateBy(Supplier<BsonDocument> version) {
+        topologyVersion = Optional.of(version);
+    }
+
+    /** Sets the query settings and write blocking that apply to clients. */
+    public void obey(QueryRules queries) {
+        rules = queries;
+    }
+
+    public CommandTable table() {
+        return table;
+    }
+
+    public OpCounters counters() {
+        return counters;
+    }
+
+    public Operations operations() {
+        return operations;
+    }
+
+    /** Runs a request. Failures become error replies. */
+    public RawDocument run(Message message, Client client) {
+        return run(message, client, new CompletableFuture<>()).whole();
+    }
+
+    /** Runs a request that is interrupted when {@code killed} completes. */
+    public Reply run(Message message, Client client, CompletableFuture<CommandException> killed) {
+        try {
+            return answered(runOrThrow(message, client, killed));
+        } catch (CommandException refused) {
+            return failed(refused);
+        } catch (OutOfMemoryError e) {
+            LogEvent.log(
+                    LOG.atError(),
+                    20_000_069,
+                    "Command {command} ran out of heap",
+                    message.body().firstName(),
+                    e);
+            return failed(ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
+                    "The server ran out of heap during %s. Process less data at once, or give the server a larger heap.",
+                    message.body().firstName()));
+        } catch (RuntimeException | StackOverflowError bug) {
+            LogEvent.log(
+                    LOG.atError(),
+                    20_000_068,
+                    "Command {command} failed unexpectedly",
+                    message.body().firstName(),
+                    bug);
+            return failed(
+                    INTERNAL_ERROR.because("%s: %s", bug.getClass().getSimpleName(), String.valueOf(bug.getMessage())));
+        }
+    }
+
+    private RawDocument runOrThrow(Message message, Client client, CompletableFuture<CommandException> killed) {
+        RawDocument sent = message.body();
+        GenericFields own = GenericFields.parse(sent);
+        own.clusterTime().ifPresent(heard -> hear(heard, client));
+        if (client.ofCluster()) {
+            own.configTime().ifPresent(time::configHeard);
+        }
+        String spelling = sent.firstName() == null ? "" : sent.firstName();
+        Command<?> command = table.get(spelling);
+        if (own.apiStrict() && !client.ofCluster()) {
+            StableApi.check(command.name(), sent);
+        }
+        Optional<RawDocument> completed =
+                client.ofCluster() ? Optional.empty() : withDefaults(command, sent, own.options());
+        // Stateless commands such as hello must work without reading stored settings.
+        boolean ruled = !client.ofCluster() && command.needs().kind() == CommandRequirements.Kind.READ;
+        Optional<RawDocument> changed =
+                ruled ? rules.apply(own.database(), completed.orElse(sent)).or(() -> completed) : completed;
+        RawDocument body = changed.orElse(sent);
+        GenericFields generic = changed.map(GenericFields::parse).orElse(own);
+        String database = generic.database();
+        String namespace = namespace(command, body, database);
+        checkAllowed(command, namespace, database, client);
+        if (!client.ofCluster()) {
+            if (OF_USERS.contains(command.name())) {
+                rules.checkWrite("");
+            } else if (command.needs().kind() == CommandRequirements.Kind.WRITE
+                    && command.needs().scope() != CommandRequirements.Scope.CLUSTER) {
+                rules.checkWrite(database);
+            }
+            Concerns.check(command, generic.options());
+        }
+        if (generic.options().transaction() != Operation.InTransaction.NO && !command.inTransactions()) {
+            throw OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
+                    "Cannot run '%s' in a multi-document transaction.", command.name());
+        }
+        generic.options().lsid().ifPresent(sessions::used);
+        long started = clock.nanos();
+        Operation operation = new Operation(
+                operations.nextId(),
+                client,
+                command.name(),
+                body,
+                generic.options(),
+                Deadline.in(clock, generic.maxTimeMillis()),
+                started,
+                killed);
+        Fields fields = new Fields(command.name(), database, body, message.sequences());
+        if (fields.bool("help", false) && body.find("help") != null) {
+            return help(command);
+        }
+        counters.count(command.name(), fields);
+        try {
+            return runAdmitted(command, namespace, fields, operation);
+        } catch (RuntimeException | StackOverflowError failed) {
+            counters.failed(command.name());
+            throw failed;
+        } finally {
+            counters.usage().note(namespace, command, clock.nanos() - started);
+        }
+    }
+
+    /** Advances the cluster time, and rejects a client's time that is implausibly far ahead. */
+    private void hear(BsonTimestamp heard, Client client) {
+        long now = clock.wallMillis() / 1_000;
+        if (!client.ofCluster() && Integer.toUnsignedLong(heard.getTime()) > now + DRIFT_SECONDS) {
+            throw CLUSTER_TIME_FAILS_RATE_LIMITER.because(
+                    "New cluster time, %d, is too far from this node's wall clock time, %d.",
+                    Integer.toUnsignedLong(heard.getTime()), now);
+        }
+        time.heard(heard, client.ofCluster());
+    }
+
+    /** Ignores the current defaults, so that an unsatisfiable default write concern can be corrected. */
+    private static final String SETS_DEFAULTS = "setDefaultRWConcern";
+
+    /** Adds the default concerns to a request; empty if nothing needs to be added. */
+    private Optional<RawDocument> withDefaults(Command<?> command, RawDocument body, Operation.Options options) {
+        boolean inside = options.transaction() != Operation.InTransaction.NO;
+        boolean writes = ENDS.contains(command.name())
+                || command.needs().kind() == CommandRequirements.Kind.WRITE
+                        && !inside
+                        && !command.needs().internal()
+                        && !command.name().equals(SETS_DEFAULTS);
+        boolean reads = READS.contains(command.name()) && !inside;
+        Optional<RawDocument> write = writes && options.writeConcern().isEmpty() ? concerns.write() : Optional.empty();
+        Optional<RawDocument> read = reads && options.readConcern().isEmpty() ? concerns.read() : Optional.empty();
+        if (write.isEmpty() && read.isEmpty() || options.database().equals("local")) {
+            return Optional.empty();
+        }
+        RawBuilder whole = new RawBuilder(body.size() + 128).elements(body);
+        write.ifPresent(concern -> whole.put("writeConcern", concern));
+        read.ifPresent(concern -> whole.put("readConcern", concern));
+        return Optional.of(whole.build());
+    }
+
+    /** Reports a nested value of the wrong type as TypeMismatch. */
+    private static <R> R parse(Command<R> command, Fields fields) {
+        try {
+            return command.parse(fields);
+        } catch (BsonInvalidOperationException wrong) {
+            throw TYPE_MISMATCH.because(
+                    "a value in the command '%s' has the wrong type: %s", command.name(), wrong.getMessage());
+        }
+    }
+
+    private <R> RawDocument runAdmitted(Command<R> command, String namespace, Fields fields, Operation operation) {
+        R request = parse(command, fields);
+        fields.refuseUnknown();
+        operation.memory().interruptWith(operation::checkAlive);
+        operations.begin(operation);
+        Optional<RawDocument> reply = Optional.empty();
+        Optional<CommandException> error = Optional.empty();
+        try (Admission.Seat _ = admission.enter(command.needs().kind(), operation)) {
+            operation.checkAlive();
+            RawDocument answer = command.run(request, operation);
+            reply = Optional.of(answer);
+            return answer;
+        } catch (CommandException failed) {
+            error = Optional.of(failed);
+            throw RetryLabels.on(failed, operation);
+        } finally {
+            operations.end(operation);
+            long took = clock.nanos() - operation.startedNanos();
+            slow.note(new ProfileEntry(operation, namespace, fields, reply, error, took, clock.wallMillis()));
+        }
+    }
+
+    /** Returns the command's collection or database, or an empty string for the cluster. */
+    private static String namespace(Command<?> command, RawDocument body, String database) {
+        if (command.needs().scope() == CommandRequirements.Scope.CLUSTER) {
+            return "";
+        }
+        RawCursor own = body.cursor();
+        boolean named = own.next() && own.typeByte() == 0x02 && command.needs().scope() == CommandRequirements.Scope.COLLECTION;
+        return named ? database + "." + own.string() : database;
+    }
+
+    private void checkAllowed(Command<?> command, String namespace, String database, Client client) {
+        CommandRequirements needs = command.needs();
+        if (needs.internal() && !client.ofCluster()) {
+            throw UNAUTHORIZED.because(
+                    "not authorized on %s to execute command %s: it is reserved for internal cluster use",
+                    database, command.name());
+        }
+        if (needs.adminOnly() && !database.equals("admin")) {
+            throw UNAUTHORIZED.because("%s may only be run against the admin database.", command.name());
+        }
+        if (needs.scope() != CommandRequirements.Scope.NONE && !users.mayRun(client.user(), needs, namespace)) {
+            throw UNAUTHORIZED.because("not authorized on %s to execute command %s", database, command.name());
+        }
+    }
+
+    private static RawDocument help(Command<?> command) {
+        return new RawBuilder()
+                .put("help", "help for: " + command.name() + " (see docs/compatibility.md)")
+                .build();
+    }
+
+    private Reply answered(RawDocument reply) {
+        RawBuilder added = new RawBuilder(ADDED_BYTES);
+        if (reply.find("ok") == null) {
+            added.put("ok", 1.0);
+        }
+        return withTime(reply, added);
+    }
+
+    private Reply failed(CommandException refused) {
+        BsonDocument reply = refused.toReply();
+        if (OF_STATE.contains(refused.code())) {
+            // Replaces the topologyVersion of a remote process.
+            topologyVersion.ifPresent(version -> reply.put("topologyVersion", version.get()));
+        }
+        return withTime(RawDocument.of(reply), new RawBuilder(ADDED_BYTES));
+    }
+
+    private Reply withTime(RawDocument reply, RawBuilder added) {
+        BsonTimestamp cluster = time.clusterTime();
+        if (cluster.getValue() != 0) {
+            added.openDocument("$clusterTime").put("clusterTime", cluster);
+            added.elements(UNSIGNED).close();
+            BsonTimestamp operation = time.operationTime();
+            if (operation.getValue() != 0) {
+                added.put("operationTime", operation);
+            }
+        }
+        return new Reply(reply, added.buildShortLived());
+    }
+
+    /** A placeholder signature, which drivers echo. */
+    private static final RawDocument UNSIGNED = RawDocument.of(new org.bson.BsonDocument(
+            "signature",
+            new org.bson.BsonDocument("hash", new org.bson.BsonBinary(new byte[20]))
+                    .append("keyId", new org.bson.BsonInt64(0))));
+}

@@ -1,0 +1,164 @@
+package io.ostraka.command.dispatch;
+
+import io.ostraka.core.operation.OperationStats;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonDateTime;
+
+/**
+ * A finished operation. Its {@code system.profile} document is built on demand.
+ *
+ * @param reply empty if the operation failed
+ * @param wallMillis the end time
+ */
+record ProfileEntry(
+        Operation operation,
+        String namespace,
+        Fields fields,
+        Optional<RawDocument> reply,
+        Optional<CommandException> error,
+        long tookNanos,
+        long wallMillis) {
+    /** Longer commands are truncated. */
+    private static final int COMMAND_BYTES = 50_000;
+
+    long millis() {
+        return tookNanos / 1_000_000;
+    }
+
+    RawDocument toRaw() {
+        String name = operation.command();
+        RawBuilder entry = new RawBuilder(1_024).put("op", kind(name)).put("ns", ns());
+        command(entry);
+        cursor(entry);
+        OperationStats examined = operation.examined();
+        if (examined.isAny()) {
+            entry.put("keysExamined", examined.keys()).put("docsExamined", examined.documents());
+            if (examined.sorts()) {
+                entry.put("hasSortStage", true);
+            }
+        }
+        reply.ifPresent(answer -> counts(entry, name, answer));
+        entry.put("numYield", 0L).openDocument("locks").close();
+        reply.ifPresent(answer -> entry.put("responseLength", answer.size()));
+        entry.put("protocol", "op_msg");
+        error.ifPresent(failed -> entry.put("ok", 0.0)
+                .put("errMsg", failed.getMessage())
+                .put("errName", failed.codeName())
+                .put("errCode", failed.number()));
+        entry.put("millis", (int) Math.min(Integer.MAX_VALUE, millis()));
+        if (examined.isAny()) {
+            entry.put("planSummary", examined.plan());
+        }
+        return client(entry.put("ts", new BsonDateTime(wallMillis))).build();
+    }
+
+    private static String kind(String command) {
+        return switch (command) {
+            case "find" -> "query";
+            case "insert", "update" -> command;
+            case "delete" -> "remove";
+            case "getMore" -> "getmore";
+            default -> "command";
+        };
+    }
+
+    private String ns() {
+        RawCursor collection =
+                operation.command().equals("getMore") ? operation.request().find("collection") : null;
+        String about = collection != null && collection.typeByte() == 0x02
+                ? operation.database() + "." + collection.string()
+                : namespace;
+        return about.indexOf('.') < 0 ? operation.database() + ".$cmd" : about;
+    }
+
+    /** A single update or delete is shown by itself, as in MongoDB. */
+    private void command(RawBuilder entry) {
+        String statements = switch (operation.command()) {
+            case "update" -> "updates";
+            case "delete" -> "deletes";
+            default -> "";
+        };
+        Optional<List<RawDocument>> several = statements.isEmpty() ? Optional.empty() : fields.documents(statements);
+        boolean one = several.isPresent() && several.get().size() == 1;
+        RawDocument shown = one ? several.get().getFirst() : operation.request();
+        if (shown.size() > COMMAND_BYTES) {
+            String text = shown.toString();
+            entry.openDocument("command")
+                    .put("$truncated", text.substring(0, Math.min(text.length(), COMMAND_BYTES)))
+                    .close();
+        } else {
+            entry.put("command", shown);
+        }
+    }
+
+    private void cursor(RawBuilder entry) {
+        RawCursor cursor = reply.map(answer -> answer.find("cursor")).orElse(null);
+        if (cursor == null || !cursor.isDocument()) {
+            return;
+        }
+        RawCursor id = cursor.document().find("id");
+        RawCursor asked =
+                operation.command().equals("getMore") ? operation.request().find("getMore") : id;
+        if (asked != null && asked.isNumber() && asked.int64() != 0) {
+            entry.put("cursorid", asked.int64());
+        }
+        if (id != null && id.int64() == 0) {
+            entry.put("cursorExhausted", true);
+        }
+        int returned = 0;
+        for (String batch : List.of("firstBatch", "nextBatch")) {
+            RawCursor documents = cursor.document().find(batch);
+            if (documents != null) {
+                RawCursor each = documents.document().cursor();
+                while (each.next()) {
+                    returned++;
+                }
+            }
+        }
+        entry.put("nreturned", returned);
+    }
+
+    private static void counts(RawBuilder entry, String command, RawDocument reply) {
+        switch (command) {
+            case "insert" -> put(entry, "ninserted", reply.find("n"));
+            case "delete" -> put(entry, "ndeleted", reply.find("n"));
+            case "update" -> {
+                boolean upserted = reply.find("upserted") != null;
+                put(entry, "nMatched", reply.find("n"));
+                put(entry, "nModified", reply.find("nModified"));
+                if (upserted) {
+                    entry.put("upsert", true);
+                }
+            }
+            default -> {
+                // Other commands have no standard result counters.
+            }
+        }
+    }
+
+    private static void put(RawBuilder entry, String name, RawCursor value) {
+        if (value != null) {
+            entry.value(name, value);
+        }
+    }
+
+    private RawBuilder client(RawBuilder entry) {
+        String remote = operation.client().remote();
+        int port = remote.lastIndexOf(':');
+        entry.put("client", port < 0 ? remote : remote.substring(0, port));
+        operation
+                .client()
+                .metadata()
+                .map(metadata -> metadata.find("application"))
+                .filter(RawCursor::isDocument)
+                .map(application -> application.document().find("name"))
+                .ifPresent(appName -> entry.value("appName", appName));
+        return entry.openArray("allUsers").close().put("user", "");
+    }
+}

@@ -1,0 +1,26 @@
+package io.ostraka.command.dispatch;
+
+import io.ostraka.core.bson.RawDocument;
+import java.util.Optional;
+
+/** Applies cluster-wide settings to client requests. Must be thread-safe and fast. */
+public interface QueryRules {
+    /** The request field that carries query settings to the shards. */
+    String FIELD = "querySettings";
+
+    QueryRules NONE = new QueryRules() {
+        @Override
+        public Optional<RawDocument> apply(String database, RawDocument request) {
+            return Optional.empty();
+        }
+
+        @Override
+        public void checkWrite(String database) {}
+    };
+
+    /** Returns the request with its settings added, or empty if it has none. May throw QueryRejectedBySettings. */
+    Optional<RawDocument> apply(String database, RawDocument request);
+
+    /** Throws UserWritesBlocked if user writes are blocked. */
+    void checkWrite(String database);
+}

@@ -1,0 +1,136 @@
+package io.ostraka.command.dispatch;
+
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.bson.RawDocument;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.DoubleSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs slow operations and feeds the profiler. Thread-safe. */
+public final class SlowOperations {
+    /** MongoDB's default. */
+    public static final int DEFAULT_MILLIS = 100;
+
+    private static final int SHOWN_BYTES = 4096;
+    private static final Logger LOG = LoggerFactory.getLogger("COMMAND");
+
+    private final DoubleSupplier random;
+    private final Map<String, ProfileSettings> profiled = new ConcurrentHashMap<>();
+    private final ProfileSettings standard;
+    private volatile int thresholdMillis;
+    private volatile double sampleRate;
+    private volatile Optional<ProfileStore> store = Optional.empty();
+
+    /** Creates an instance that samples with {@code random}, which returns values in [0, 1). */
+    public SlowOperations(int thresholdMillis, DoubleSupplier random) {
+        this(SlowSettings.over(thresholdMillis), _ -> _ -> true, random);
+    }
+
+    public SlowOperations(
+            SlowSettings settings, Function<RawDocument, Predicate<RawDocument>> compile, DoubleSupplier random) {
+        this.random = random;
+        thresholdMillis = settings.millis();
+        sampleRate = settings.sampleRate();
+        standard = new ProfileSettings(
+                settings.level(),
+                settings.filter().map(source -> new ProfileSettings.Chosen(source, compile.apply(source))));
+    }
+
+    /** Sets the store for profiler entries. */
+    public void profileTo(ProfileStore place) {
+        store = Optional.of(place);
+    }
+
+    /** The profiler's store; empty on a router. */
+    public Optional<ProfileStore> store() {
+        return store;
+    }
+
+    public int thresholdMillis() {
+        return thresholdMillis;
+    }
+
+    public void thresholdMillis(int millis) {
+        thresholdMillis = millis;
+    }
+
+    /** The fraction of slow operations that is logged and profiled. */
+    public double sampleRate() {
+        return sampleRate;
+    }
+
+    public void sampleRate(double part) {
+        sampleRate = part;
+    }
+
+    /** Returns a database's profiler settings. */
+    public ProfileSettings of(String database) {
+        // The local database is never profiled.
+        return profiled.getOrDefault(database, database.equals("local") ? ProfileSettings.OFF : standard);
+    }
+
+    public void profile(String database, ProfileSettings settings) {
+        if (settings.equals(standard)) {
+            profiled.remove(database);
+        } else {
+            profiled.put(database, settings);
+        }
+        store.ifPresent(place -> place.profiling(database, settings.level() > 0));
+    }
+
+    void note(ProfileEntry ended) {
+        Operation operation = ended.operation();
+        // Awaitable and internal commands are slow by design.
+        String command = operation.command();
+        if (command.equals("hello") || command.equals("isMaster") || command.startsWith("_ostraka")) {
+            return;
+        }
+        ProfileSettings settings = profiled.isEmpty() && standard.equals(ProfileSettings.OFF)
+                ? ProfileSettings.OFF
+                : of(operation.database());
+        boolean slow = settings.filter().isPresent()
+                ? settings.filter().get().test().test(ended.toRaw())
+                : ended.millis() >= thresholdMillis && isInSample();
+        if (slow || settings.level() == 2) {
+            log(operation, ended.millis());
+        }
+        // At level 2 a filter still chooses what is kept.
+        boolean kept = settings.level() == 1 && slow
+                || settings.level() == 2 && (slow || settings.filter().isEmpty());
+        // Requests forwarded by a router are profiled; other internal requests are not.
+        if (kept && !operation.command().startsWith("_")) {
+            store.ifPresent(place -> place.add(operation.database(), ended.toRaw()));
+        }
+    }
+
+    private boolean isInSample() {
+        return sampleRate >= 1 || random.getAsDouble() < sampleRate;
+    }
+
+    private static void log(Operation operation, long millis) {
+        if (!LOG.isInfoEnabled()) {
+            return;
+        }
+        LOG.atInfo()
+                .addKeyValue("id", 51803)
+                .addKeyValue("type", "command")
+                .addKeyValue("ns", operation.database() + ".$cmd")
+                .addKeyValue("command", shown(operation))
+                .addKeyValue("remote", operation.client().remote())
+                .addKeyValue("durationMillis", millis)
+                .log("Slow query");
+    }
+
+    private static String shown(Operation operation) {
+        RawDocument request = operation.request();
+        if (request.size() > SHOWN_BYTES) {
+            return operation.command() + " of " + request.size() + " bytes";
+        }
+        return request.toString();
+    }
+}

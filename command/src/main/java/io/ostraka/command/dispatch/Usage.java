@@ -1,0 +1,123 @@
+package io.ostraka.command.dispatch;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+
+/** How much time commands took on each collection, as {@code top} shows. Thread-safe. */
+public final class Usage {
+    /** Limits memory use; further collections are not tracked. */
+    private static final int NAMESPACES = 10_000;
+
+    /** Drivers keep these waiting for ten seconds, which would dominate the totals. */
+    private static final Set<String> AWAITING = Set.of("hello", "isMaster");
+
+    private enum Column {
+        TOTAL("total"),
+        READ_LOCK("readLock"),
+        WRITE_LOCK("writeLock"),
+        QUERIES("queries"),
+        GETMORE("getmore"),
+        INSERT("insert"),
+        UPDATE("update"),
+        REMOVE("remove"),
+        COMMANDS("commands");
+
+        private final String field;
+
+        Column(String field) {
+            this.field = field;
+        }
+
+        static Column of(String command) {
+            return switch (command) {
+                case "find" -> QUERIES;
+                case "getMore" -> GETMORE;
+                case "insert" -> INSERT;
+                case "update" -> UPDATE;
+                case "delete" -> REMOVE;
+                default -> COMMANDS;
+            };
+        }
+    }
+
+    private static final class Row {
+        private final Map<Column, LongAdder> nanos = new EnumMap<>(Column.class);
+        private final Map<Column, LongAdder> counts = new EnumMap<>(Column.class);
+        private final Latencies latencies = new Latencies();
+
+        Row() {
+            for (Column column : Column.values()) {
+                nanos.put(column, new LongAdder());
+                counts.put(column, new LongAdder());
+            }
+        }
+
+        void add(Column column, long took) {
+            nanos.get(column).add(took);
+            counts.get(column).increment();
+        }
+    }
+
+    private final Map<String, Row> rows = new ConcurrentHashMap<>();
+    private final Latencies all = new Latencies();
+
+    /** Records a command. Anything but a collection namespace counts only in the totals. */
+    void note(String namespace, Command<?> command, long tookNanos) {
+        if (!AWAITING.contains(command.name())) {
+            all.add(command, tookNanos);
+        }
+        CommandRequirements.Kind kind = command.needs().kind();
+        if (namespace.indexOf('.') <= 0 || kind != CommandRequirements.Kind.READ && kind != CommandRequirements.Kind.WRITE) {
+            return;
+        }
+        Row row = rows.get(namespace);
+        if (row == null) {
+            if (rows.size() >= NAMESPACES) {
+                return;
+            }
+            row = rows.computeIfAbsent(namespace, _ -> new Row());
+        }
+        row.add(Column.TOTAL, tookNanos);
+        row.add(kind == CommandRequirements.Kind.READ ? Column.READ_LOCK : Column.WRITE_LOCK, tookNanos);
+        row.add(Column.of(command.name()), tookNanos);
+        row.latencies.add(command, tookNanos);
+    }
+
+    /** {@code serverStatus.opLatencies}: of all commands together. */
+    public BsonDocument latencies() {
+        return all.toBson(false);
+    }
+
+    /** The {@code latencyStats} of a collection. */
+    public BsonDocument latencies(String namespace, boolean histograms) {
+        Row row = rows.get(namespace);
+        return (row == null ? new Latencies() : row.latencies).toBson(histograms);
+    }
+
+    /** {@code {totals: {note, "db.coll": {total: {time, count}, ...}, ...}}}. */
+    public BsonDocument toBson() {
+        BsonDocument totals = new BsonDocument("note", new BsonString("all times in microseconds"));
+        new TreeMap<>(rows).forEach((namespace, row) -> {
+            BsonDocument shown = new BsonDocument();
+            for (Column column : Column.values()) {
+                shown.append(
+                        column.field,
+                        new BsonDocument(
+                                        "time",
+                                        new BsonInt64(row.nanos.get(column).sum() / 1_000))
+                                .append(
+                                        "count",
+                                        new BsonInt64(row.counts.get(column).sum())));
+            }
+            totals.put(namespace, shown);
+        });
+        return new BsonDocument("totals", totals);
+    }
+}

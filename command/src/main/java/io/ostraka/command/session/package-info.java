@@ -1,0 +1,4 @@
+/**
+ * Logical sessions and their expiry.
+ */
+package io.ostraka.command.session;

@@ -1,0 +1,14 @@
+package io.ostraka.core.operation;
+
+import io.ostraka.core.bson.RawDocument;
+import java.util.Optional;
+
+/**
+ * The client of a connection.
+ *
+ * @param metadata the {@code client} document of its handshake
+ * @param ofCluster whether it authenticated as a member of this cluster
+ */
+public record Client(long connectionId, String remote, Optional<RawDocument> metadata, User user, boolean ofCluster) {
+    public static final Client INTERNAL = new Client(0, "internal", Optional.empty(), User.CLUSTER, true);
+}

@@ -1,0 +1,439 @@
+package io.ostraka.core.operation;
+
+import static io.ostraka.core.error.ErrorCode.EXCEEDED_TIME_LIMIT;
+import static io.ostraka.core.error.ErrorCode.INTERRUPTED;
+import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
+import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
+import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.time.Bell;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.Lock;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * A running command with its client, deadline, session and concerns. Thread-safe: only its kill signal, write flag and
+ * statistics are mutable.
+ */
+public final class Operation {
+    /** Whether a request is a statement of a multi-document transaction. */
+    public enum InTransaction {
+        NO,
+        /** The first statement, with {@code startTransaction: true}. */
+        STARTS,
+        /** A later statement, or the commit or abort. */
+        CONTINUES
+    }
+
+    /** The generic fields of the request. */
+    public record Options(
+            String database,
+            Optional<RawDocument> lsid,
+            OptionalLong txnNumber,
+            InTransaction transaction,
+            List<Integer> stmtIds,
+            Optional<RawDocument> readConcern,
+            Optional<RawDocument> writeConcern,
+            Optional<RawDocument> readPreference,
+            Optional<RawDocument> shardVersion,
+            Optional<RawDocument> databaseVersion,
+            Optional<org.bson.BsonValue> comment) {
+        /** Returns the statement ID at a position in the batch: as sent, or counted up from the last one sent. */
+        public int statement(int place) {
+            if (place < stmtIds.size()) {
+                return stmtIds.get(place);
+            }
+            return stmtIds.isEmpty() ? place : stmtIds.getLast() + place - stmtIds.size() + 1;
+        }
+
+        /** Returns options for a nested write, which inherits only the write concern and comment. */
+        public Options ofWrite(String writtenTo) {
+            return new Options(
+                    writtenTo,
+                    Optional.empty(),
+                    OptionalLong.empty(),
+                    InTransaction.NO,
+                    List.of(),
+                    Optional.empty(),
+                    writeConcern,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    comment);
+        }
+
+        /** Returns a copy with another read concern. */
+        public Options withReadConcern(RawDocument other) {
+            return new Options(
+                    database,
+                    lsid,
+                    txnNumber,
+                    transaction,
+                    stmtIds,
+                    Optional.of(other),
+                    writeConcern,
+                    readPreference,
+                    shardVersion,
+                    databaseVersion,
+                    comment);
+        }
+
+        /** Returns options for a nested read, which inherits only the read preference and comment. */
+        public Options ofRead(String readFrom) {
+            return new Options(
+                    readFrom,
+                    Optional.empty(),
+                    OptionalLong.empty(),
+                    InTransaction.NO,
+                    List.of(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    readPreference,
+                    Optional.empty(),
+                    Optional.empty(),
+                    comment);
+        }
+
+        /** Returns options for sending some of the statements as a separate command. */
+        public Options ofStatements(String writtenTo, List<Integer> numbers) {
+            return new Options(
+                    writtenTo,
+                    lsid,
+                    txnNumber,
+                    transaction,
+                    List.copyOf(numbers),
+                    readConcern,
+                    writeConcern,
+                    readPreference,
+                    Optional.empty(),
+                    Optional.empty(),
+                    comment);
+        }
+
+        /** Returns default options for a database. */
+        public static Options of(String database) {
+            return new Options(
+                    database,
+                    Optional.empty(),
+                    OptionalLong.empty(),
+                    InTransaction.NO,
+                    List.of(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty());
+        }
+    }
+
+    /** Creates an operation for background work, such as TTL deletion. */
+    public static Operation ofProcess(String name, String database, Deadline deadline) {
+        return new Operation(
+                0,
+                Client.INTERNAL,
+                name,
+                RawDocument.EMPTY,
+                Options.of(database),
+                deadline,
+                deadline.clock().nanos());
+    }
+
+    private final long id;
+    private final Client client;
+    private final String command;
+    private final RawDocument request;
+    private final Options options;
+    private final Deadline deadline;
+    private final long startedNanos;
+    private final AtomicBoolean proposed;
+    private final KillSignal mark;
+    private final TimeSlice slice;
+    private final RequestMemory memory = RequestMemory.current();
+    private final OperationStats examined;
+
+    public Operation(
+            long id,
+            Client client,
+            String command,
+            RawDocument request,
+            Options options,
+            Deadline deadline,
+            long startedNanos) {
+        this(id, client, command, request, options, deadline, startedNanos, new CompletableFuture<>());
+    }
+
+    /** Creates an operation that is killed when {@code killed} completes. */
+    public Operation(
+            long id,
+            Client client,
+            String command,
+            RawDocument request,
+            Options options,
+            Deadline deadline,
+            long startedNanos,
+            CompletableFuture<CommandException> killed) {
+        this(
+                id,
+                client,
+                command,
+                request,
+                options,
+                deadline,
+                startedNanos,
+                new KillSignal(killed),
+                new AtomicBoolean(),
+                new OperationStats());
+    }
+
+    private Operation(
+            long id,
+            Client client,
+            String command,
+            RawDocument request,
+            Options options,
+            Deadline deadline,
+            long startedNanos,
+            KillSignal mark,
+            AtomicBoolean proposed,
+            OperationStats examined) {
+        this.proposed = proposed;
+        this.examined = examined;
+        this.id = id;
+        this.client = client;
+        this.command = command;
+        this.request = request;
+        this.options = options;
+        this.deadline = deadline;
+        this.startedNanos = startedNanos;
+        this.mark = mark;
+        this.slice = new TimeSlice(deadline.clock(), startedNanos);
+    }
+
+    /** Creates a nested command, such as a pipeline's write, that shares this operation's kill signal and deadline. */
+    public Operation part(String name, RawDocument body, Options ofPart) {
+        return new Operation(id, client, name, body, ofPart, deadline, startedNanos, mark, proposed, examined);
+    }
+
+    /** Returns a copy without a deadline, for commands whose {@code maxTimeMS} is an await time. */
+    public Operation unhurried() {
+        return new Operation(
+                id,
+                client,
+                command,
+                request,
+                options,
+                Deadline.never(deadline.clock()),
+                startedNanos,
+                mark,
+                proposed,
+                examined);
+    }
+
+    /** Creates a subtask that shares the kill signal and has its own deadline. */
+    public Operation task(String name, Deadline until) {
+        return new Operation(
+                id,
+                client,
+                name,
+                RawDocument.EMPTY,
+                options,
+                until,
+                until.clock().nanos(),
+                mark,
+                new AtomicBoolean(),
+                new OperationStats());
+    }
+
+    /** The memory reserved by the request on whose thread this operation was created. */
+    public RequestMemory memory() {
+        return memory;
+    }
+
+    /** The execution statistics, including nested commands. */
+    public OperationStats examined() {
+        return examined;
+    }
+
+    /** The number {@code currentOp} shows and {@code killOp} takes. */
+    public long id() {
+        return id;
+    }
+
+    /** Whether this is a statement of a multi-document transaction, or its end. */
+    public boolean isInTransaction() {
+        return options.transaction() != InTransaction.NO;
+    }
+
+    public Client client() {
+        return client;
+    }
+
+    /** Throws OperationNotSupportedInTransaction inside a transaction. */
+    public void refuseInTransaction(String what) {
+        if (isInTransaction()) {
+            throw OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
+                    "%s cannot be used in a multi-document transaction", what);
+        }
+    }
+
+    /** Rejects {@code $out} and {@code $merge} in a transaction or with linearizable read concern. */
+    public void checkMayOutput() {
+        refuseInTransaction("$out and $merge");
+        boolean linearizable = options.readConcern()
+                .map(concern -> concern.find("level"))
+                .filter(level -> level.string().equals("linearizable"))
+                .isPresent();
+        if (linearizable) {
+            throw INVALID_OPTIONS.because("$out and $merge cannot be used with the read concern 'linearizable'");
+        }
+    }
+
+    public String command() {
+        return command;
+    }
+
+    /** The body as it came, for forwarding and for {@code currentOp}. */
+    public RawDocument request() {
+        return request;
+    }
+
+    public Options options() {
+        return options;
+    }
+
+    public String database() {
+        return options.database();
+    }
+
+    public Deadline deadline() {
+        return deadline;
+    }
+
+    public long startedNanos() {
+        return startedNanos;
+    }
+
+    /** Records that the operation may have written. */
+    public void proposes() {
+        proposed.set(true);
+    }
+
+    /** Pauses. Throws as {@link #checkAlive} does if the operation is killed or times out meanwhile. */
+    public void sleep(Duration duration) {
+        boolean unused = waitFor(new CompletableFuture<>(), duration.toNanos());
+    }
+
+    /** Whether the operation may have written, locally or remotely. */
+    public boolean hasProposed() {
+        return proposed.get();
+    }
+
+    /** Makes the next {@link #checkAlive} throw {@code reason}. The first reason is kept. */
+    public void kill(CommandException reason) {
+        mark.kill(reason);
+    }
+
+    /**
+     * Waits for a result until the operation is killed or times out. A kill does not interrupt the thread, because
+     * that would close its socket.
+     */
+    public <T> T await(CompletableFuture<T> future) {
+        return await(future, deadline.nanosLeft(), () -> MAX_TIME_MS_EXPIRED.because("operation exceeded time limit"));
+    }
+
+    /** Waits for a result, and throws the exception from {@code late} after the timeout. */
+    public <T> T await(CompletableFuture<T> future, long nanosAtMost, Supplier<CommandException> late) {
+        if (!waitFor(future, nanosAtMost)) {
+            throw late.get();
+        }
+        try {
+            return future.join();
+        } catch (CompletionException failed) {
+            if (failed.getCause() instanceof CommandException known) {
+                throw known;
+            }
+            throw failed;
+        }
+    }
+
+    /**
+     * Waits for a future and returns whether it completed. Throws as {@link #checkAlive} does. The future must not be
+     * long-lived, or callbacks accumulate on it.
+     */
+    public boolean waitFor(CompletableFuture<?> future, long nanosAtMost) {
+        try {
+            if (!future.isDone()) {
+                mark.await(future, deadline.clock(), Math.min(nanosAtMost, deadline.nanosLeft()));
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw INTERRUPTED.because("operation was interrupted");
+        }
+        if (!future.isDone()) {
+            checkAlive();
+        }
+        return future.isDone();
+    }
+
+    /** Waits for a condition that is checked after each signal. Returns false if {@code until} passes first. */
+    public boolean await(Bell bell, BooleanSupplier holds, Deadline until) {
+        while (true) {
+            CompletableFuture<Void> ring = bell.next();
+            if (holds.getAsBoolean()) {
+                return true;
+            }
+            if (until.hasPassed()) {
+                return false;
+            }
+            boolean unused = waitFor(ring, until.nanosLeft());
+        }
+    }
+
+    /**
+     * Acquires a lock that is held across remote calls. The deadline ends the wait, but a kill does not. Throws
+     * ExceededTimeLimit after the timeout.
+     */
+    public void awaitLock(Lock lock, long nanosAtMost) {
+        try {
+            if (!lock.tryLock(Math.min(nanosAtMost, deadline.nanosLeft()), TimeUnit.NANOSECONDS)) {
+                checkAlive();
+                throw EXCEEDED_TIME_LIMIT.because(
+                        "Timed out after %d seconds waiting for a concurrent request to another server. Retry the operation.",
+                        nanosAtMost / 1_000_000_000L);
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw INTERRUPTED.because("operation was interrupted");
+        }
+    }
+
+    /**
+     * Throws if the operation was killed or has timed out, and yields periodically. Call it at least every few
+     * milliseconds of work.
+     */
+    public void checkAlive() {
+        Optional<CommandException> reason = mark.reason();
+        if (reason.isPresent()) {
+            throw reason.get();
+        }
+        if (deadline.hasPassed()) {
+            throw MAX_TIME_MS_EXPIRED.because("operation exceeded time limit");
+        }
+        if (Thread.currentThread().isInterrupted()) {
+            throw INTERRUPTED.because("operation was interrupted");
+        }
+        slice.used();
+    }
+}

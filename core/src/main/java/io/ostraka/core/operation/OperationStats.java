@@ -1,0 +1,98 @@
+package io.ostraka.core.operation;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/** An operation's execution statistics and progress, for the profiler and {@code currentOp}. Thread-safe. */
+public final class OperationStats {
+    /** The statistics of one query plan. */
+    public interface Part {
+        /** The plan summary, such as {@code IXSCAN { a: 1 }}. */
+        String plan();
+
+        boolean sorts();
+
+        long keys();
+
+        long documents();
+
+        /** Whether the plan has finished. */
+        boolean isOver();
+    }
+
+    /** The progress of a long task, such as an index build, in documents. */
+    public record Work(String what, long done, long total) {}
+
+    private final List<Part> running = new ArrayList<>();
+    private Optional<Part> first = Optional.empty();
+    private boolean sorts;
+    private final AtomicInteger lockWaits = new AtomicInteger();
+    private long keys;
+    private long documents;
+    private Optional<Work> work = Optional.empty();
+
+    /** Reports progress. */
+    public synchronized void works(Work now) {
+        work = Optional.of(now);
+    }
+
+    /** Returns the last reported progress. */
+    public synchronized Optional<Work> work() {
+        return work;
+    }
+
+    /** Adds a plan. Finished plans are reduced to their totals. */
+    public synchronized void add(Part part) {
+        running.removeIf(each -> {
+            if (each.isOver()) {
+                keys += each.keys();
+                documents += each.documents();
+            }
+            return each.isOver();
+        });
+        running.add(part);
+        if (first.isEmpty()) {
+            first = Optional.of(part);
+        }
+        sorts |= part.sorts();
+    }
+
+    /** Whether any plan has run. */
+    public synchronized boolean isAny() {
+        return first.isPresent();
+    }
+
+    /** The plan that began first. */
+    public synchronized String plan() {
+        return first.map(Part::plan).orElse("");
+    }
+
+    public synchronized boolean sorts() {
+        return sorts;
+    }
+
+    public synchronized long keys() {
+        return keys + running.stream().mapToLong(Part::keys).sum();
+    }
+
+    public synchronized long documents() {
+        return documents + running.stream().mapToLong(Part::documents).sum();
+    }
+
+    /** Runs a wait for a lock; {@code currentOp} reports {@code waitingForLock} meanwhile. */
+    public <T> T waitForLock(Supplier<T> wait) {
+        lockWaits.incrementAndGet();
+        try {
+            return wait.get();
+        } finally {
+            lockWaits.decrementAndGet();
+        }
+    }
+
+    public boolean isWaitingForLock() {
+        return lockWaits.get() > 0;
+    }
+}

@@ -1,0 +1,63 @@
+package io.ostraka.core.operation;
+
+import static io.ostraka.core.error.ErrorCode.INTERRUPTED;
+
+import io.ostraka.core.error.CommandException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.bson.BsonDocument;
+
+/** The operations running now, for {@code currentOp} and {@code killOp}. Thread-safe. */
+public final class Operations {
+    private final AtomicInteger ids = new AtomicInteger();
+    private final Map<Long, Operation> running = new ConcurrentHashMap<>();
+    private volatile Supplier<List<BsonDocument>> background = List::of;
+
+    public long nextId() {
+        return ids.incrementAndGet() & 0x7FFFFFFF;
+    }
+
+    public void begin(Operation operation) {
+        running.put(operation.id(), operation);
+    }
+
+    public void end(Operation operation) {
+        running.remove(operation.id());
+    }
+
+    /** Sets the source of the background operations that {@code $currentOp} lists. */
+    public void showBackground(Supplier<List<BsonDocument>> rows) {
+        background = rows;
+    }
+
+    public List<BsonDocument> background() {
+        return background.get();
+    }
+
+    /** All operations, in no order. */
+    public Collection<Operation> all() {
+        return List.copyOf(running.values());
+    }
+
+    public int count() {
+        return running.size();
+    }
+
+    /** Kills an operation with Interrupted. Returns false if the ID is unknown. */
+    public boolean kill(long id) {
+        return kill(id, INTERRUPTED.because("operation was interrupted"));
+    }
+
+    public boolean kill(long id, CommandException reason) {
+        Operation found = running.get(id);
+        if (found == null) {
+            return false;
+        }
+        found.kill(reason);
+        return true;
+    }
+}

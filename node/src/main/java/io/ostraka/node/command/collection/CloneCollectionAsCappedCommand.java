@@ -1,0 +1,141 @@
+package io.ostraka.node.command.collection;
+
+import io.ostraka.node.command.support.SnapshotOpener;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.member.Member;
+import io.ostraka.node.view.CollectionSource;
+import io.ostraka.node.write.CollectionWriter;
+import io.ostraka.node.write.Inserter;
+import io.ostraka.query.execute.Source;
+import io.ostraka.query.pipeline.OutCollection;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.Bypass;
+import io.ostraka.command.request.CappedRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.bson.BsonDocument;
+
+/**
+ * Implements {@code cloneCollectionAsCapped}.
+ *
+ * <pre>{ cloneCollectionAsCapped: name, toCollection: other, size: bytes }  →  { }</pre>
+ *
+ * Indexes are not copied. A failed copy is dropped.
+ */
+public final class CloneCollectionAsCappedCommand implements Command<CappedRequest> {
+    /** The batch limits for writing. */
+    private static final int BATCH_DOCUMENTS = 1_000;
+
+    private static final long BATCH_BYTES = 4 << 20;
+
+    private final Member member;
+    private final SnapshotOpener reading;
+
+    public CloneCollectionAsCappedCommand(Member member) {
+        this.member = member;
+        reading = new SnapshotOpener(member);
+    }
+
+    @Override
+    public String name() {
+        return "cloneCollectionAsCapped";
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.write("insert");
+    }
+
+    @Override
+    public CappedRequest parse(Fields fields) {
+        return CappedRequest.parseClone(fields);
+    }
+
+    @Override
+    public RawDocument run(CappedRequest request, Operation operation) {
+        operation.refuseInTransaction(name());
+        CappedBounds.checkSize("size", OptionalLong.of(request.size()));
+        Namespace from = new Namespace(request.database(), request.collection());
+        Namespace to = new Namespace(request.database(), request.to());
+        try (SnapshotOpener.Opened opened = reading.open(operation, from)) {
+            CollectionEntry source = opened.collection()
+                    .orElseThrow(() -> NAMESPACE_NOT_FOUND.because(
+                            "cloneCollectionAsCapped: source collection %s does not exist", from));
+            source.checkMayBeCapped();
+            create(source, to, request.size(), operation);
+            try {
+                copy(opened, source, to, request.size(), operation);
+            } catch (RuntimeException failed) {
+                drop(to, failed);
+                throw failed;
+            }
+        }
+        return RawDocument.EMPTY;
+    }
+
+    private void create(CollectionEntry source, Namespace to, long size, Operation operation) {
+        BsonDocument options = CappedBounds.capped(source.options(), size);
+        boolean made = member.collections()
+                .create(
+                        to,
+                        new CollectionWriter.Definition(Optional.empty(), options, List.of(), Optional.empty()),
+                        operation);
+        if (!made) {
+            throw NAMESPACE_EXISTS.because(
+                    "cloneCollectionAsCapped failed - destination collection %s already exists", to);
+        }
+    }
+
+    private void copy(SnapshotOpener.Opened opened, CollectionEntry source, Namespace to, long size, Operation operation) {
+        Inserter inserter = member.inserter(new Bypass(true, true));
+        long excess = opened.view().totals(source).bytes() - size;
+        try (Source.Walk<Source.Stored> records = new CollectionSource(opened.view(), source).records(false)) {
+            List<RawDocument> batch = new ArrayList<>();
+            long bytes = 0;
+            for (Source.Stored next = records.next(); next != null; next = records.next()) {
+                operation.checkAlive();
+                if (excess > 0) {
+                    excess -= next.document().size(); // it would be evicted again
+                    continue;
+                }
+                batch.add(next.document());
+                bytes += next.document().size();
+                if (batch.size() >= BATCH_DOCUMENTS || bytes >= BATCH_BYTES) {
+                    insert(inserter, to, batch, operation);
+                    batch.clear();
+                    bytes = 0;
+                }
+            }
+            insert(inserter, to, batch, operation);
+        }
+    }
+
+    private static void insert(Inserter inserter, Namespace to, List<RawDocument> batch, Operation operation) {
+        Inserter.Outcome outcome = inserter.insert(to, batch, true, operation);
+        if (!outcome.errors().isEmpty()) {
+            throw outcome.errors().getFirst().error();
+        }
+    }
+
+    /** Uses a new operation, because the original may have been killed. */
+    private void drop(Namespace to, RuntimeException because) {
+        Deadline soon = Deadline.in(member.settings().clock(), OutCollection.CLEAN_UP_MILLIS);
+        try {
+            boolean unused = member.collections().drop(to, member.internal("drop", soon));
+        } catch (CommandException e) {
+            because.addSuppressed(e);
+        }
+    }
+}

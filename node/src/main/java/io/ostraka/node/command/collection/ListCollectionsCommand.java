@@ -1,0 +1,104 @@
+package io.ostraka.node.command.collection;
+
+import io.ostraka.node.command.support.FirstBatch;
+import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ListedOptions;
+import io.ostraka.node.member.Member;
+import io.ostraka.node.view.ShownCollection;
+import io.ostraka.node.view.View;
+import io.ostraka.query.filter.DocumentTest;
+import io.ostraka.query.filter.FilterCompiler;
+import io.ostraka.query.filter.FilterParser;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.cursor.CursorRegistry;
+import io.ostraka.command.request.ListCollectionsRequest;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * {@code listCollections}: the collections of a database as a cursor.
+ *
+ * <pre>
+ * { listCollections: 1, filter?, nameOnly?, cursor? }
+ *   →  { cursor: { firstBatch: [ { name, type, options, info: { readOnly, uuid }, idIndex } ], id, ns } }
+ * </pre>
+ */
+public final class ListCollectionsCommand implements Command<ListCollectionsRequest> {
+    private final Member member;
+    private final SnapshotOpener reading;
+    private final CursorRegistry cursors;
+
+    public ListCollectionsCommand(Member member, CursorRegistry cursors) {
+        this.member = member;
+        reading = new SnapshotOpener(member);
+        this.cursors = cursors;
+    }
+
+    @Override
+    public String name() {
+        return "listCollections";
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.database("listCollections", CommandRequirements.Kind.READ);
+    }
+
+    @Override
+    public ListCollectionsRequest parse(Fields fields) {
+        return ListCollectionsRequest.parse(fields);
+    }
+
+    @Override
+    public RawDocument run(ListCollectionsRequest request, Operation operation) {
+        DocumentTest wanted = FilterCompiler.compile(FilterParser.parse(request.filter()), reading.context(operation));
+        List<RawDocument> shown;
+        try (View view = member.view()) {
+            List<CollectionEntry> all = new ArrayList<>(view.catalog().ofDatabase(request.database()));
+            member.views().shown().values().stream()
+                    .map(ShownCollection::entry)
+                    .filter(entry -> entry.namespace().database().equals(request.database()))
+                    .forEach(all::add);
+            shown = all.stream()
+                    .filter(entry -> !entry.namespace().equals(Catalog.SET_CONFIG))
+                    .filter(entry -> request.filter().isEmpty() || wanted.test(shown(entry, false)))
+                    .map(entry -> shown(entry, request.nameOnly()))
+                    .toList();
+        }
+        return FirstBatch.of(shown, request.namespace(), request.batchSize(), cursors, operation);
+    }
+
+    private static RawDocument shown(CollectionEntry entry, boolean nameOnly) {
+        RawBuilder row = new RawBuilder()
+                .put("name", entry.namespace().collection())
+                .put("type", entry.isView() ? "view" : entry.isTimeSeries() ? "timeseries" : "collection");
+        if (nameOnly) {
+            return row.build();
+        }
+        if (entry.isView()) {
+            return row.put("options", ListedOptions.of(entry.options()))
+                    .openDocument("info")
+                    .put("readOnly", true)
+                    .close()
+                    .build();
+        }
+        row.put("options", ListedOptions.of(entry.options()))
+                .openDocument("info")
+                .put("readOnly", entry.indexes().isEmpty())
+                .put("uuid", entry.uuidValue())
+                .close();
+        if (!entry.isTimeSeries() && !entry.isClustered() && !entry.indexes().isEmpty()) {
+            row.put(
+                    "idIndex",
+                    ListedOptions.of(entry.idIndex().definition().toDocument().toBson()));
+        }
+        return row.build();
+    }
+}

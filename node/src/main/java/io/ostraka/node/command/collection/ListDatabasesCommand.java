@@ -1,0 +1,101 @@
+package io.ostraka.node.command.collection;
+
+import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.member.Member;
+import io.ostraka.node.view.View;
+import io.ostraka.query.filter.DocumentTest;
+import io.ostraka.query.filter.FilterCompiler;
+import io.ostraka.query.filter.FilterParser;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.ListDatabasesRequest;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * {@code listDatabases}: the databases that have a collection, and the server's own.
+ *
+ * <pre>{ listDatabases: 1, filter?, nameOnly? }  →  { databases: [ { name, sizeOnDisk, empty } ], totalSize, totalSizeMb }</pre>
+ *
+ * Sizes are those of the documents.
+ */
+public final class ListDatabasesCommand implements Command<ListDatabasesRequest> {
+    /** Listed even when empty, because clients expect them. */
+    private static final List<String> ALWAYS = List.of("admin", "config", "local");
+
+    private record Held(long bytes, long documents) {}
+
+    private final Member member;
+    private final SnapshotOpener reading;
+
+    public ListDatabasesCommand(Member member) {
+        this.member = member;
+        reading = new SnapshotOpener(member);
+    }
+
+    @Override
+    public String name() {
+        return "listDatabases";
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.admin("listDatabases", CommandRequirements.Kind.READ);
+    }
+
+    @Override
+    public ListDatabasesRequest parse(Fields fields) {
+        return ListDatabasesRequest.parse(fields);
+    }
+
+    @Override
+    public RawDocument run(ListDatabasesRequest request, Operation operation) {
+        DocumentTest wanted = FilterCompiler.compile(FilterParser.parse(request.filter()), reading.context(operation));
+        RawBuilder reply = new RawBuilder().openArray("databases");
+        long total = 0;
+        int count = 0;
+        for (Map.Entry<String, Held> database : held().entrySet()) {
+            Held held = database.getValue();
+            RawBuilder row = new RawBuilder().put("name", database.getKey());
+            if (!request.nameOnly()) {
+                row.put("sizeOnDisk", held.bytes()).put("empty", held.documents() == 0);
+            }
+            RawDocument shown = row.build();
+            if (wanted.test(shown)) {
+                reply.put(Integer.toString(count++), shown);
+                total += held.bytes();
+            }
+        }
+        reply.close();
+        if (!request.nameOnly()) {
+            reply.put("totalSize", total).put("totalSizeMb", total >> 20);
+        }
+        return reply.build();
+    }
+
+    private Map<String, Held> held() {
+        Map<String, Held> found = new TreeMap<>();
+        ALWAYS.forEach(name -> found.put(name, new Held(0, 0)));
+        List<Member> stores = member.hasLocal() ? List.of(member, member.local()) : List.of(member);
+        for (Member store : stores) {
+            try (View view = store.view()) {
+                for (String database : view.catalog().databases()) {
+                    long size = 0;
+                    long documents = 0;
+                    for (CollectionEntry entry : view.catalog().ofDatabase(database)) {
+                        size += view.totals(entry).ownedBytes();
+                        documents += view.totals(entry).owned();
+                    }
+                    found.put(database, new Held(size, documents));
+                }
+            }
+        }
+        return found;
+    }
+}

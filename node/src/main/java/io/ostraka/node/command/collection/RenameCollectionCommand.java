@@ -1,0 +1,47 @@
+package io.ostraka.node.command.collection;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.member.Member;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.RenameRequest;
+
+/**
+ * Implements {@code renameCollection}, also across databases.
+ *
+ * <pre>{ renameCollection: from, to: to, dropTarget? }  →  { }</pre>
+ */
+public final class RenameCollectionCommand implements Command<RenameRequest> {
+    private final Member member;
+
+    public RenameCollectionCommand(Member member) {
+        this.member = member;
+    }
+
+    @Override
+    public String name() {
+        return "renameCollection";
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.admin("renameCollection", CommandRequirements.Kind.WRITE);
+    }
+
+    @Override
+    public RenameRequest parse(Fields fields) {
+        return RenameRequest.parse(fields);
+    }
+
+    @Override
+    public RawDocument run(RenameRequest request, Operation operation) {
+        Namespace from = Namespace.parse(request.from());
+        Namespace to = Namespace.parse(request.to());
+        member.settings().guard().arrive(operation, from);
+        member.collections().rename(from, to, request.dropTarget(), operation);
+        return RawDocument.EMPTY;
+    }
+}

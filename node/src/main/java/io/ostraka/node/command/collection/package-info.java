@@ -1,0 +1,4 @@
+/**
+ * Commands that create, modify, list and drop collections and databases.
+ */
+package io.ostraka.node.command.collection;

@@ -1,0 +1,65 @@
+package io.ostraka.node.command.index;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.member.Member;
+import io.ostraka.node.write.IndexWriter;
+import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.CreateIndexesRequest;
+import java.util.List;
+
+/**
+ * Implements {@code createIndexes}, and waits until the indexes are ready.
+ *
+ * <pre>
+ * { createIndexes: name, indexes: [ { key, name, unique?, sparse?, … }, … ] }
+ *   →  { numIndexesBefore, numIndexesAfter, createdCollectionAutomatically?, note? }
+ * </pre>
+ */
+public final class CreateIndexesCommand implements Command<CreateIndexesRequest> {
+    private final Member member;
+
+    public CreateIndexesCommand(Member member) {
+        this.member = member;
+    }
+
+    @Override
+    public String name() {
+        return "createIndexes";
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.write("createIndex");
+    }
+
+    @Override
+    public CreateIndexesRequest parse(Fields fields) {
+        return CreateIndexesRequest.parse(fields);
+    }
+
+    @Override
+    public RawDocument run(CreateIndexesRequest request, Operation operation) {
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        member.settings().guard().arrive(operation, namespace);
+        List<RawDocument> specs = request.indexes().stream()
+                .map(spec -> request.ignoresUnknown() ? IndexDefinition.known(spec) : spec)
+                .toList();
+        List<IndexDefinition> definitions = IndexSpecs.resolve(member, namespace, specs);
+        IndexWriter.Created created = member.indexes().create(namespace, definitions, operation);
+        RawBuilder reply =
+                new RawBuilder().put("numIndexesBefore", created.before()).put("numIndexesAfter", created.after());
+        if (created.createdCollection() || created.before() != created.after()) {
+            reply.put("createdCollectionAutomatically", created.createdCollection());
+        }
+        if (created.before() == created.after()) {
+            reply.put("note", "all indexes already exist");
+        }
+        return reply.build();
+    }
+}

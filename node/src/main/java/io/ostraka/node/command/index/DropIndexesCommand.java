@@ -1,0 +1,83 @@
+package io.ostraka.node.command.index;
+
+import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.member.Member;
+import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.query.index.IndexField;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.DropIndexesRequest;
+import java.util.List;
+
+/**
+ * Implements {@code dropIndexes}.
+ *
+ * <pre>{ dropIndexes: name, index: "*" | name | [ name, … ] | key }  →  { nIndexesWas }</pre>
+ */
+public final class DropIndexesCommand implements Command<DropIndexesRequest> {
+    private final Member member;
+
+    public DropIndexesCommand(Member member) {
+        this.member = member;
+    }
+
+    @Override
+    public String name() {
+        return "dropIndexes";
+    }
+
+    @Override
+    public List<String> aliases() {
+        return List.of("deleteIndexes");
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.write("dropIndex");
+    }
+
+    @Override
+    public DropIndexesRequest parse(Fields fields) {
+        return DropIndexesRequest.parse(fields);
+    }
+
+    @Override
+    public RawDocument run(DropIndexesRequest request, Operation operation) {
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        member.settings().guard().arrive(operation, namespace);
+        int before = switch (request.which()) {
+            case DropIndexesRequest.Which.All _ -> member.indexes().dropAll(namespace, operation);
+            case DropIndexesRequest.Which.Named(var names) -> member.indexes().drop(namespace, names, operation);
+            case DropIndexesRequest.Which.ByKey(var pattern) ->
+                member.indexes().drop(namespace, List.of(named(namespace, pattern)), operation);
+        };
+        return new RawBuilder().put("nIndexesWas", before).build();
+    }
+
+    private String named(Namespace namespace, RawDocument pattern) {
+        CollectionEntry entry = member.views().catalog().get(namespace);
+        List<IndexField> fields = IndexDefinition.fields(pattern);
+        entry.checkIsCollection();
+        List<String> names = entry.indexes().stream()
+                .filter(index -> index.definition().fields().equals(fields))
+                .map(IndexEntry::name)
+                .toList();
+        if (names.isEmpty()) {
+            throw INDEX_NOT_FOUND.because("can't find index with key: %s", pattern);
+        }
+        if (names.size() > 1) {
+            throw ErrorCode.AMBIGUOUS_INDEX_KEY_PATTERN.because(
+                    "%d indexes found for key: %s, identify by name instead: %s", names.size(), pattern, names);
+        }
+        return names.getFirst();
+    }
+}

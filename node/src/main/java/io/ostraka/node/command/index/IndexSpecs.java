@@ -1,0 +1,71 @@
+package io.ostraka.node.command.index;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.member.Member;
+import io.ostraka.query.filter.FilterParser;
+import io.ostraka.query.index.AccessMethod;
+import io.ostraka.query.index.IndexDefinition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** Turns the specifications of a client's {@code createIndexes} into definitions for one collection. */
+@NullMarked
+public final class IndexSpecs {
+    private IndexSpecs() {}
+
+    /** Applies the collection's default collation and rejects indexes that the collection cannot have. */
+    public static List<IndexDefinition> resolve(Member member, Namespace namespace, List<RawDocument> specs) {
+        Optional<CollectionEntry> collection = member.views().catalog().find(namespace);
+        List<IndexDefinition> present = new ArrayList<>();
+        collection.ifPresent(entry -> entry.indexes().forEach(index -> present.add(index.definition())));
+        List<IndexDefinition> definitions = new ArrayList<>();
+        for (RawDocument spec : specs) {
+            IndexDefinition definition = IndexDefinition.parse(spec);
+            // A definition is parsed leniently because it may be stored; a new filter gets every check.
+            definition.partialFilter().ifPresent(FilterParser::parse);
+            if (collection.isPresent() && spec.find("collation") == null) {
+                definition = definition.withCollation(collection.get().collation());
+            }
+            if (collection.filter(CollectionEntry::isTimeSeries).isPresent()
+                    && (definition.unique() || definition.method() instanceof AccessMethod.Text)) {
+                throw ErrorCode.INVALID_OPTIONS.because(
+                        "%s is a time-series collection, which can have neither unique nor text indexes", namespace);
+            }
+            if (definition.unique() && !definition.isOrdered() && member.formatVersion() < 2) {
+                throw ErrorCode.CANNOT_CREATE_INDEX.because(
+                        "Unique text and geospatial indexes need data format 2; finish the upgrade of this replica set first");
+            }
+            checkNoEquivalent(present, definition);
+            present.add(definition);
+            definitions.add(definition);
+        }
+        return definitions;
+    }
+
+    /** Rejects an index that differs from another only in options that {@code collMod} changes. */
+    private static void checkNoEquivalent(List<IndexDefinition> present, IndexDefinition wanted) {
+        if (present.stream().anyMatch(wanted::isSameIndex)) {
+            return;
+        }
+        Optional<IndexDefinition> sameName = present.stream()
+                .filter(index -> index.name().equals(wanted.name()))
+                .findFirst();
+        for (IndexDefinition index : sameName.map(List::of).orElse(present)) {
+            if (index.unique() == wanted.unique()
+                    && index.withUniqueness(wanted.uniqueness())
+                            .withExpireAfterSeconds(wanted.expireAfterSeconds())
+                            .isSameIndex(wanted)) {
+                throw ErrorCode.INDEX_OPTIONS_CONFLICT.because(
+                        "An equivalent index already exists with %s. Requested index: %s, existing index: %s",
+                        sameName.isPresent() ? "the same name but different options" : "a different name and options",
+                        wanted.toDocument(),
+                        index.toDocument());
+            }
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.ostraka.node.command.index;
+
+import io.ostraka.node.command.support.FirstBatch;
+import io.ostraka.node.command.support.SnapshotOpener;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ListedOptions;
+import io.ostraka.node.member.Member;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.cursor.CursorRegistry;
+import io.ostraka.command.request.ListIndexesRequest;
+import java.util.List;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonNumber;
+
+/**
+ * {@code listIndexes}: a collection's indexes as a cursor. Those being built are not shown.
+ *
+ * <pre>{ listIndexes: name, cursor? }  →  { cursor: { firstBatch: [ { v, key, name, … } ], id, ns } }</pre>
+ */
+public final class ListIndexesCommand implements Command<ListIndexesRequest> {
+    private final SnapshotOpener reading;
+    private final CursorRegistry cursors;
+
+    public ListIndexesCommand(Member member, CursorRegistry cursors) {
+        reading = new SnapshotOpener(member);
+        this.cursors = cursors;
+    }
+
+    @Override
+    public String name() {
+        return "listIndexes";
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.read("listIndexes");
+    }
+
+    @Override
+    public ListIndexesRequest parse(Fields fields) {
+        return ListIndexesRequest.parse(fields);
+    }
+
+    @Override
+    public RawDocument run(ListIndexesRequest request, Operation operation) {
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        List<RawDocument> shown;
+        try (SnapshotOpener.Opened opened = reading.open(operation, namespace)) {
+            CollectionEntry entry = opened.collection()
+                    .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
+            shown = entry.indexes().stream()
+                    .filter(IndexEntry::isReady)
+                    .filter(index ->
+                            !entry.isTimeSeries() || !index.definition().isId())
+                    .map(index -> shown(entry, index))
+                    .toList();
+        }
+        return FirstBatch.of(shown, namespace.toString(), request.batchSize(), cursors, operation);
+    }
+
+    private static RawDocument shown(CollectionEntry entry, IndexEntry index) {
+        if (!entry.isClustered() || !index.definition().isId()) {
+            return RawDocument.of(
+                    ListedOptions.of(index.definition().toDocument().toBson()));
+        }
+        BsonDocument clustered =
+                entry.options().getDocument("clusteredIndex").clone().append("clustered", BsonBoolean.TRUE);
+        if (entry.options().get("collation") instanceof BsonDocument collation) {
+            clustered.put("collation", collation);
+        }
+        if (entry.options().get("expireAfterSeconds") instanceof BsonNumber seconds) {
+            clustered.put("expireAfterSeconds", new BsonInt32(seconds.intValue()));
+        }
+        return RawDocument.of(ListedOptions.of(clustered));
+    }
+}

@@ -1,0 +1,78 @@
+package io.ostraka.node.command.index;
+
+import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.member.Member;
+import io.ostraka.node.write.IndexWriter;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import java.util.List;
+
+/**
+ * Implements {@code reIndex} for all indexes except {@code _id}, on single-member replica sets.
+ *
+ * <pre>{ reIndex: name }  →  { nIndexesWas, nIndexes, indexes: [ … ] }</pre>
+ */
+public final class ReIndexCommand implements Command<Namespace> {
+    private final Member member;
+
+    public ReIndexCommand(Member member) {
+        this.member = member;
+    }
+
+    @Override
+    public String name() {
+        return "reIndex";
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.write("reIndex");
+    }
+
+    @Override
+    public Namespace parse(Fields fields) {
+        return new Namespace(fields.database(), fields.collection());
+    }
+
+    @Override
+    public RawDocument run(Namespace namespace, Operation operation) {
+        int members =
+                member.set().config().map(config -> config.members().size()).orElse(1);
+        if (members > 1 || operation.options().shardVersion().isPresent()) {
+            throw ILLEGAL_OPERATION.because(
+                    "reIndex is only allowed on a single-member replica set. Drop and recreate the index instead.");
+        }
+        CollectionEntry entry = member.views()
+                .catalog()
+                .find(namespace)
+                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
+        entry.checkIsCollection();
+        for (IndexEntry index : entry.indexes()) {
+            if (!index.definition().isId()) {
+                int before = member.indexes().drop(namespace, List.of(index.name()), operation);
+                IndexWriter.Created made = member.indexes().create(namespace, List.of(index.definition()), operation);
+                if (made.after() != before) {
+                    break; // A concurrent operation has changed the indexes.
+                }
+            }
+        }
+        List<IndexEntry> now = member.views().catalog().get(namespace).indexes();
+        RawBuilder reply = new RawBuilder()
+                .put("nIndexesWas", entry.indexes().size())
+                .put("nIndexes", now.size())
+                .openArray("indexes");
+        for (int i = 0; i < now.size(); i++) {
+            reply.put(Integer.toString(i), now.get(i).definition().toDocument());
+        }
+        return reply.close().build();
+    }
+}

@@ -1,0 +1,4 @@
+/**
+ * Commands that create, list and drop indexes.
+ */
+package io.ostraka.node.command.index;

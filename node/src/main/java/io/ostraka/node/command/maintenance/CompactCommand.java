@@ -1,0 +1,103 @@
+package io.ostraka.node.command.maintenance;
+
+import io.ostraka.node.command.support.SnapshotOpener;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.member.Member;
+import io.ostraka.storage.Engine;
+import io.ostraka.storage.Family;
+import io.ostraka.storage.IndexStore;
+import io.ostraka.storage.RecordStore;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+
+/**
+ * {@code compact}: writes the files of a collection and its indexes anew on this member, without what was deleted.
+ *
+ * <pre>{ compact: name, dryRun?, force?, freeSpaceTargetMB? }  →  { bytesFreed } </pre>
+ *
+ * Reads and writes go on. A dry run changes nothing and gives no estimate. A collection smaller than
+ * {@code freeSpaceTargetMB} cannot free that much and is skipped.
+ */
+public final class CompactCommand implements Command<CompactCommand.Request> {
+    record Request(Namespace namespace, boolean dryRun, long targetMegabytes) {}
+
+    private final Member member;
+    private final SnapshotOpener reading;
+
+    public CompactCommand(Member member) {
+        this.member = member;
+        reading = new SnapshotOpener(member);
+    }
+
+    @Override
+    public String name() {
+        return "compact";
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.read("compact");
+    }
+
+    @Override
+    public Request parse(Fields fields) {
+        fields.bool("force", false);
+
+        return new Request(
+                new Namespace(fields.database(), fields.collection()),
+                fields.bool("dryRun", false),
+                fields.countLong("freeSpaceTargetMB").orElse(0));
+    }
+
+    @Override
+    public RawDocument run(Request request, Operation operation) {
+        CollectionEntry collection;
+        try (SnapshotOpener.Opened opened = reading.open(operation, request.namespace)) {
+            collection = opened.collection()
+                    .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("collection does not exist: %s", request.namespace));
+        }
+        if (request.dryRun) {
+            return new RawBuilder()
+                    .put("note", "RocksDB cannot estimate the space that a compaction would free")
+                    .build();
+        }
+        long freed = compact(member.engine(), collection, request.targetMegabytes, operation);
+        return new RawBuilder().put("bytesFreed", Math.max(0, freed)).build();
+    }
+
+    /** Compacts a collection and its indexes, and returns the bytes freed. */
+    static long compact(Engine engine, CollectionEntry collection, long targetMegabytes, Operation operation) {
+        operation.checkAlive();
+        RecordStore records = new RecordStore(collection.ident());
+        long size = engine.estimatedBytes(Family.RECORDS, records.start(), records.end());
+        for (IndexEntry index : collection.indexes()) {
+            IndexStore entries = new IndexStore(index.ident());
+            size += engine.estimatedBytes(Family.INDEX, entries.start(), entries.end());
+        }
+        if (size >> 20 < targetMegabytes) {
+            return 0;
+        }
+        long freed = compact(engine, Family.RECORDS, records.start(), records.end());
+        for (IndexEntry index : collection.indexes()) {
+            operation.checkAlive();
+            IndexStore entries = new IndexStore(index.ident());
+            freed += compact(engine, Family.INDEX, entries.start(), entries.end());
+        }
+        return freed;
+    }
+
+    private static long compact(Engine engine, Family family, byte[] from, byte[] to) {
+        engine.flush();
+        long before = engine.estimatedBytes(family, from, to);
+        engine.compact(family, from, to);
+        return before - engine.estimatedBytes(family, from, to);
+    }
+}

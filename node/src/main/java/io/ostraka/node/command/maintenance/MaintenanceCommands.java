@@ -1,0 +1,157 @@
+package io.ostraka.node.command.maintenance;
+
+import io.ostraka.node.command.support.ParsedCommand;
+import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
+import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
+import static io.ostraka.core.error.ErrorCode.OBJECT_IS_BUSY;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.lock.LockTables;
+import io.ostraka.node.member.Member;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Maintenance commands.
+ *
+ * <pre>
+ * { autoCompact: b, freeSpaceTargetMB?, runOnce? }  →  { }
+ * { lockInfo: 1 }  →  { lockInfo: [ { resourceId, granted: [ { mode } ], pending: [ { mode } ] } ] }
+ * { setIndexCommitQuorum: name, indexNames: [ … ], commitQuorum }  →  { }
+ * { replSetAbortPrimaryCatchUp: 1 }
+ * </pre>
+ *
+ * {@code autoCompact} runs one pass, since RocksDB compacts continuously. Indexes commit on all members in one entry,
+ * and a new primary has no catch-up phase.
+ */
+public final class MaintenanceCommands {
+    private static final Logger LOG = LoggerFactory.getLogger(MaintenanceCommands.class);
+
+    private record Quorum(Namespace namespace, List<String> indexes) {}
+
+    private final Member member;
+    private final AtomicReference<Operation> compacting = new AtomicReference<>();
+
+    public MaintenanceCommands(Member member) {
+        this.member = member;
+    }
+
+    public List<Command<?>> all() {
+        return List.of(
+                ParsedCommand.admin("autoCompact", CommandRequirements.Kind.CONTROL, MaintenanceCommands::compaction, (on, _) -> compact(on)),
+                ParsedCommand.admin("lockInfo", CommandRequirements.Kind.STATELESS, _ -> 1, (_, _) -> locks()),
+                new ParsedCommand<>(
+                        "setIndexCommitQuorum",
+                        CommandRequirements.write("createIndex"),
+                        MaintenanceCommands::quorum,
+                        (quorum, _) -> checkBuilding(quorum)),
+                ParsedCommand.admin("replSetAbortPrimaryCatchUp", CommandRequirements.Kind.STATELESS, _ -> 1, (_, _) -> {
+                    throw ILLEGAL_OPERATION.because(
+                            "There is no catch-up to abort: a new primary already has all acknowledged writes");
+                }));
+    }
+
+    private record Compaction(boolean enable, boolean runOnce, long targetMegabytes) {}
+
+    private static Compaction compaction(Fields fields) {
+        return new Compaction(
+                fields.bool("autoCompact", false),
+                fields.bool("runOnce", false),
+                fields.countLong("freeSpaceTargetMB").orElse(0));
+    }
+
+    private BsonDocument compact(Compaction request) {
+        Operation running = compacting.get();
+        if (!request.enable()) {
+            if (running != null) {
+                running.kill(ErrorCode.INTERRUPTED.because("autoCompact was disabled"));
+            }
+            return new BsonDocument();
+        }
+        Operation operation =
+                member.internal("autoCompact", Deadline.never(member.settings().clock()));
+        if (!compacting.compareAndSet(null, operation)) {
+            throw OBJECT_IS_BUSY.because("autoCompact is already running; stop it with {autoCompact: false}");
+        }
+        Thread.ofPlatform().daemon().name("auto-compact").start(() -> {
+            try {
+                long freed = 0;
+                for (CollectionEntry collection : member.views().catalog().all()) {
+                    if (!collection.isView()) {
+                        freed += CompactCommand.compact(
+                                member.engine(), collection, request.targetMegabytes(), operation);
+                    }
+                }
+                LogEvent.log(LOG.atInfo(), 20_000_003, "autoCompact has freed {bytes} bytes", freed);
+            } catch (CommandException ended) {
+                LogEvent.log(LOG.atInfo(), 20_000_002, "autoCompact has ended: {reason}", ended.getMessage());
+            } finally {
+                compacting.set(null);
+            }
+        });
+        return request.runOnce()
+                ? new BsonDocument()
+                : new BsonDocument(
+                        "note",
+                        new BsonString("After this pass, RocksDB's background compaction continues to reclaim space"));
+    }
+
+    private BsonDocument locks() {
+        BsonArray shown = new BsonArray();
+        for (LockTables.Use use : member.parts().terms().current().locks().uses()) {
+            shown.add(new BsonDocument("resourceId", new BsonString("{Collection, " + use.namespace() + "}"))
+                    .append("granted", modes(use.sharers(), use.exclusive() ? 1 : 0))
+                    .append("pending", modes(use.waitingToShare(), use.waitingAlone())));
+        }
+        return new BsonDocument("lockInfo", shown);
+    }
+
+    private static BsonArray modes(int shared, int exclusive) {
+        BsonArray modes = new BsonArray();
+        for (int i = 0; i < shared + exclusive; i++) {
+            modes.add(new BsonDocument("mode", new BsonString(i < shared ? "IX" : "X")));
+        }
+        return modes;
+    }
+
+    private static Quorum quorum(Fields fields) {
+        BsonValue unused = fields.requiredValue("commitQuorum");
+        BsonValue names = fields.requiredValue("indexNames");
+        return new Quorum(
+                new Namespace(fields.database(), fields.collection()),
+                names.asArray().stream().map(name -> name.asString().getValue()).toList());
+    }
+
+    private BsonDocument checkBuilding(Quorum quorum) {
+        CollectionEntry collection = member.views()
+                .catalog()
+                .find(quorum.namespace)
+                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Collection '%s' was not found.", quorum.namespace));
+        List<String> building = collection.indexes().stream()
+                .filter(index -> !index.isReady())
+                .map(IndexEntry::name)
+                .toList();
+        if (quorum.indexes.isEmpty() || !building.containsAll(quorum.indexes)) {
+            throw INDEX_NOT_FOUND.because(
+                    "Cannot find an index build on collection '%s' with the provided index names", quorum.namespace);
+        }
+        return new BsonDocument();
+    }
+}

@@ -1,0 +1,102 @@
+package io.ostraka.node.command.maintenance;
+
+import io.ostraka.node.command.support.SnapshotOpener;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.member.Member;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import java.util.List;
+
+/**
+ * Implements {@code validate}. It always reads all records and indexes, and repairs nothing.
+ *
+ * <pre>{ validate: name }  →  { ns, nrecords, nIndexes, keysPerIndex, indexDetails, valid, errors, warnings, … }</pre>
+ */
+public final class ValidateCommand implements Command<ValidateCommand.Request> {
+    record Request(Namespace namespace, boolean checkBson) {}
+
+    private final Member member;
+    private final SnapshotOpener reading;
+
+    public ValidateCommand(Member member) {
+        this.member = member;
+        reading = new SnapshotOpener(member);
+    }
+
+    @Override
+    public String name() {
+        return "validate";
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.read("validate");
+    }
+
+    @Override
+    public Request parse(Fields fields) {
+        boolean full = fields.bool("full", false);
+        fields.bool("background", false);
+        fields.bool("scandata", false); // Obsolete, but PyMongo still sends it.
+
+        fields.bool("metadata", false);
+        return new Request(
+                new Namespace(fields.database(), fields.collection()), fields.bool("checkBSONConformance", full));
+    }
+
+    @Override
+    public RawDocument run(Request request, Operation operation) {
+        Namespace namespace = request.namespace();
+        try (SnapshotOpener.Opened opened = reading.open(operation, namespace)) {
+            CollectionEntry entry = opened.collection()
+                    .orElseThrow(() ->
+                            NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist to validate.", namespace));
+            DocumentCompliance compliance =
+                    new DocumentCompliance(entry, member.context(operation::checkAlive), request.checkBson());
+            Validation found = new Validation(
+                            opened.view(), entry, member.parts().indexer(), operation)
+                    .inspecting(compliance)
+                    .run();
+            RawBuilder reply = new RawBuilder()
+                    .put("ns", namespace.toString())
+                    .put("uuid", entry.uuidValue())
+                    .put("nInvalidDocuments", Math.clamp(found.malformed(), 0, Integer.MAX_VALUE))
+                    .put("nNonCompliantDocuments", Math.clamp(compliance.count(), 0, Integer.MAX_VALUE))
+                    .put("nrecords", found.records())
+                    .put("nIndexes", entry.indexes().size())
+                    .openDocument("keysPerIndex");
+            for (IndexEntry index : entry.indexes()) {
+                if (found.keysPerIndex().containsKey(index.name())) {
+                    reply.put(index.name(), found.keysPerIndex().get(index.name()));
+                }
+            }
+            reply.close().openDocument("indexDetails");
+            for (IndexEntry index : entry.indexes()) {
+                boolean valid = found.isValid(index);
+                reply.openDocument(index.name()).put("valid", valid).close();
+            }
+            reply.close().put("valid", found.isValid()).put("repaired", false);
+            strings(reply, "warnings", compliance.warnings());
+            strings(reply, "errors", found.errors());
+            return reply.put("missingIndexEntriesCount", found.missing())
+                    .put("extraIndexEntriesCount", found.extra())
+                    .build();
+        }
+    }
+
+    private static void strings(RawBuilder reply, String name, List<String> values) {
+        reply.openArray(name);
+        for (int i = 0; i < Math.min(100, values.size()); i++) {
+            reply.put(Integer.toString(i), values.get(i));
+        }
+        reply.close();
+    }
+}

@@ -1,0 +1,4 @@
+/**
+ * Validation, compaction, fsync and cluster settings.
+ */
+package io.ostraka.node.command.maintenance;

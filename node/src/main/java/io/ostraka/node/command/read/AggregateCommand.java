@@ -1,0 +1,264 @@
+package io.ostraka.node.command.read;
+
+import io.ostraka.node.command.support.DocumentCursor;
+import io.ostraka.node.command.support.FirstBatch;
+import io.ostraka.node.command.support.SourceStage;
+import io.ostraka.node.command.support.FindQueryParser;
+import io.ostraka.node.command.support.SnapshotOpener;
+import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW;
+import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
+import static io.ostraka.core.error.ErrorCode.UNRECOGNIZED_STAGE;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.ResolvedView;
+import io.ostraka.node.member.Member;
+import io.ostraka.node.view.CollectionSource;
+import io.ostraka.node.view.Selection;
+import io.ostraka.node.watch.ChangeStream;
+import io.ostraka.query.collation.Collation;
+import io.ostraka.query.execute.Execution;
+import io.ostraka.query.expression.Variables;
+import io.ostraka.query.pipeline.EventPipeline;
+import io.ostraka.query.pipeline.Pipeline;
+import io.ostraka.query.pipeline.Stage;
+import io.ostraka.query.plan.FindQuery;
+import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.RunContext;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.cursor.CursorRegistry;
+import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.watch.ChangeStreamRequest;
+import io.ostraka.command.watch.ResumeToken;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.bson.BsonDocument;
+
+/**
+ * Implements {@code aggregate}.
+ *
+ * <pre>{ aggregate: name | 1, pipeline: [ … ], cursor: { batchSize? }, hint?, explain? }  →  { cursor: { firstBatch, id, ns } }</pre>
+ *
+ * The planner runs the leading stages, so that they can use indexes.
+ */
+public final class AggregateCommand implements Command<AggregateRequest> {
+    private final Member member;
+    private final SnapshotOpener reading;
+    private final CursorRegistry cursors;
+    private final Map<String, SourceStage> outside;
+    private final QueryExplainer explaining;
+    private final PipelineOutput output;
+
+    public AggregateCommand(
+            Member member,
+            CursorRegistry cursors,
+            Map<String, SourceStage> outside,
+            QueryExplainer explaining,
+            PipelineOutput output) {
+        this.output = output;
+        this.member = member;
+        this.cursors = cursors;
+        this.outside = Map.copyOf(outside);
+        this.explaining = explaining;
+        reading = new SnapshotOpener(member);
+    }
+
+    @Override
+    public String name() {
+        return "aggregate";
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.read("find");
+    }
+
+    @Override
+    public AggregateRequest parse(Fields fields) {
+        return AggregateRequest.parse(fields);
+    }
+
+    /** Returns the pipeline's prefix as a query. */
+    static FindQuery query(AggregateRequest request, Pipeline.Pushdown pushdown, Collation collation) {
+        FindQuery query = FindQueryParser.of(RawDocument.EMPTY, RawDocument.EMPTY, request.hint());
+        return new FindQuery(
+                        pushdown.filter(),
+                        pushdown.sort(),
+                        Optional.empty(),
+                        0,
+                        pushdown.limit(),
+                        query.hint(),
+                        query.backwards(),
+                        false,
+                        collation,
+                        pushdown.told())
+                .reading(pushdown.read());
+    }
+
+    @Override
+    public RawDocument run(AggregateRequest request, Operation operation) {
+        return run(request, false, operation);
+    }
+
+    /** @param singleBatch whether the cursor ends with its first batch */
+    RawDocument run(AggregateRequest asked, boolean singleBatch, Operation operation) {
+        if (isChangeStream(asked)) {
+            return watch(asked, operation);
+        }
+        AggregateRequest request = resolved(asked, operation);
+        if (request.explain()) {
+            return explaining.aggregate(request, false, operation);
+        }
+        if (Pipeline.endsByWriting(request.pipeline())) {
+            write(request, operation);
+            return FirstBatch.of(List.of(), asked.namespace(), OptionalInt.empty(), cursors, operation);
+        }
+        return cursors.open(
+                cursor(request, operation),
+                asked.namespace(),
+                BatchReply.first(asked.namespace(), request.firstBatch()),
+                singleBatch,
+                false,
+                operation);
+    }
+
+    private static boolean isChangeStream(AggregateRequest request) {
+        return !request.pipeline().isEmpty()
+                && "$changeStream".equals(request.pipeline().getFirst().firstName());
+    }
+
+    private RawDocument watch(AggregateRequest request, Operation operation) {
+        operation.refuseInTransaction("$changeStream");
+        reading.awaitConcern(operation);
+        DocumentCursor.Puller puller = new DocumentCursor.Puller(operation.unhurried());
+        RunContext context = member.context(puller).with(Collation.of(request.collation()));
+        ChangeStreamRequest watched = ChangeStreamRequest.parse(
+                request.database(),
+                request.collection(),
+                request.pipeline().getFirst().get("$changeStream"),
+                operation.client().ofCluster());
+        EventPipeline rest = EventPipeline.parse(
+                request.pipeline().subList(1, request.pipeline().size()),
+                watched.before() == ChangeStreamRequest.Before.REQUIRED,
+                Variables.of(request.let(), context),
+                context,
+                (id, fragment) -> ResumeToken.of(id).fragment(fragment).toRaw());
+
+        ChangeStream stream = ChangeStream.open(member.views(), watched, rest::apply);
+        return cursors.open(
+                stream,
+                request.namespace(),
+                BatchReply.first(request.namespace(), request.firstBatch()),
+                false,
+                false,
+                operation);
+    }
+
+    private void write(AggregateRequest request, Operation operation) {
+        operation.checkMayOutput();
+        Variables variables = Variables.of(request.let(), member.context(new DocumentCursor.Puller(operation)));
+        Pipeline pipeline = Pipeline.parse(request.pipeline(), variables);
+        try (DocumentStream documents = cursor(request.withoutLast(), operation).documents()) {
+            output.write(
+                    pipeline.writer().orElseThrow(),
+                    request.database(),
+                    request.bypassValidation(),
+                    documents,
+                    operation);
+        }
+    }
+
+    /** Runs a pipeline for another command. The caller closes the stream. */
+    public DocumentStream documents(AggregateRequest asked, Operation operation) {
+        return cursor(resolved(asked, operation), operation).documents();
+    }
+
+    /** Rewrites a request on a view to use the underlying collection. */
+    AggregateRequest resolved(AggregateRequest request, Operation operation) {
+        Optional<ResolvedView> view =
+                request.collection().flatMap(name -> reading.view(operation, new Namespace(request.database(), name)));
+        if (view.isEmpty()) {
+            return request;
+        }
+        if (Pipeline.bringsDocuments(request.pipeline())) {
+            throw COMMAND_NOT_SUPPORTED_ON_VIEW.because(
+                    "Namespace %s is a view, not a collection, which %s needs",
+                    request.namespace(), request.pipeline().getFirst().firstName());
+        }
+        return view.get().under(request);
+    }
+
+    private Collation collation(AggregateRequest request) {
+        return request.collection()
+                .map(name -> reading.collation(new Namespace(request.database(), name), request.collation()))
+                .orElseGet(() -> Collation.of(request.collation()));
+    }
+
+    private DocumentCursor cursor(AggregateRequest request, Operation operation) {
+        DocumentCursor.Puller puller = new DocumentCursor.Puller(operation);
+        RunContext plain =
+                reading.spilling(member.context(puller).with(collation(request)), request.allowDiskUse(), operation);
+        Pipeline pipeline = Pipeline.parse(request.pipeline(), Variables.of(request.let(), plain));
+        if (request.collection().isEmpty() && !pipeline.hasOwnDocuments()) {
+            throw INVALID_NAMESPACE.because(
+                    "{aggregate: 1} is not valid for '%s'; a collection is required.",
+                    request.pipeline().isEmpty()
+                            ? "an empty pipeline"
+                            : request.pipeline().getFirst().firstName());
+        }
+        SnapshotOpener.Opened opened = open(request, pipeline.readsOthers(), operation);
+        RunContext context = ForeignReads.in(opened.view(), request.database(), plain);
+        try {
+            return new DocumentCursor(stream(request, pipeline, opened, context, operation), opened, puller);
+        } catch (RuntimeException e) {
+            opened.close();
+            throw e;
+        }
+    }
+
+    private SnapshotOpener.Opened open(AggregateRequest request, boolean readsOthers, Operation operation) {
+        if (request.collection().isEmpty()) {
+            return new SnapshotOpener.Opened(reading.view(operation, _ -> readsOthers), Optional.empty());
+        }
+        Namespace namespace =
+                new Namespace(request.database(), request.collection().get());
+        return reading.open(operation, namespace, each -> readsOthers || each.equals(namespace));
+    }
+
+    private DocumentStream stream(
+            AggregateRequest request,
+            Pipeline pipeline,
+            SnapshotOpener.Opened opened,
+            RunContext context,
+            Operation operation) {
+        if (pipeline.hasOwnDocuments()) {
+            return pipeline.open(ownDocuments(request, pipeline, opened, operation), context);
+        }
+        Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(opened.collection()));
+        Selection selection = Selection.of(query(request, pushdown, context.collation()), context);
+        DocumentStream documents = opened.collection()
+                .map(collection -> selection.open(opened.view(), collection))
+                .map(Execution::documents)
+                .orElseGet(() -> DocumentStream.of(List.of()));
+        return pushdown.rest().open(documents, context);
+    }
+
+    private DocumentStream ownDocuments(
+            AggregateRequest request, Pipeline pipeline, SnapshotOpener.Opened opened, Operation operation) {
+        if (!(pipeline.stages().getFirst() instanceof Stage.FromOutside(var name, var source))) {
+            return DocumentStream.of(List.of());
+        }
+        SourceStage stage = outside.get(name);
+        if (stage == null) {
+            throw UNRECOGNIZED_STAGE.because("Unrecognized pipeline stage name: '%s'", name);
+        }
+        BsonDocument options = source.isDocument() ? source.asDocument() : new BsonDocument();
+        return DocumentStream.of(stage.documents(opened, request.namespace(), options, operation));
+    }
+}

@@ -1,0 +1,93 @@
+package io.ostraka.node.command.read;
+
+import io.ostraka.node.command.support.FindQueryParser;
+import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.member.Member;
+import io.ostraka.node.view.Selection;
+import io.ostraka.query.collation.Collation;
+import io.ostraka.query.execute.Execution;
+import io.ostraka.query.plan.FindQuery;
+import io.ostraka.query.run.DocumentStream;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.request.CountRequest;
+
+/**
+ * Implements {@code count}.
+ *
+ * <pre>{ count: name, query?, skip?, limit?, hint? }  →  { n }</pre>
+ *
+ * An unfiltered count uses the collection's counters and excludes orphans.
+ */
+public final class CountCommand implements Command<CountRequest> {
+    private final SnapshotOpener reading;
+    private final AggregateCommand aggregate;
+
+    public CountCommand(Member member, AggregateCommand aggregate) {
+        this.aggregate = aggregate;
+        reading = new SnapshotOpener(member);
+    }
+
+    @Override
+    public String name() {
+        return "count";
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.read("find");
+    }
+
+    @Override
+    public CountRequest parse(Fields fields) {
+        return CountRequest.parse(fields);
+    }
+
+    @Override
+    public RawDocument run(CountRequest request, Operation operation) {
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        FindQuery query = query(request, reading.collation(namespace, request.collation()));
+        if (reading.view(operation, new Namespace(request.database(), request.collection()))
+                .isPresent()) {
+            try (DocumentStream counted = aggregate.documents(AggregateRequest.of(request), operation)) {
+                RawDocument row = counted.next();
+                return answer(row == null ? 0 : row.get("n").asNumber().longValue());
+            }
+        }
+        try (SnapshotOpener.Opened opened = reading.open(operation, new Namespace(request.database(), request.collection()))) {
+            long n = opened.collection()
+                    .map(collection -> count(opened, collection, query, operation))
+                    .orElse(0L);
+            long afterSkip = Math.max(0, n - request.skip());
+            return answer(request.limit() == 0 ? afterSkip : Math.min(afterSkip, request.limit()));
+        }
+    }
+
+    static FindQuery query(CountRequest request, Collation collation) {
+        return FindQueryParser.of(request.query(), RawDocument.EMPTY, request.hint())
+                .counting()
+                .collated(collation);
+    }
+
+    private long count(SnapshotOpener.Opened opened, CollectionEntry collection, FindQuery query, Operation operation) {
+        if (query.filter().isEverything() && query.hint().isEmpty()) {
+            return opened.view().totals(collection).owned();
+        }
+        Selection selection = Selection.of(query, reading.context(operation).with(query.collation()));
+        try (Execution execution = selection.open(opened.view(), collection)) {
+            return execution.count();
+        }
+    }
+
+    private static RawDocument answer(long n) {
+        RawBuilder reply = new RawBuilder(32);
+        return (n == (int) n ? reply.put("n", (int) n) : reply.put("n", n)).build();
+    }
+}

@@ -1,0 +1,87 @@
+package io.ostraka.node.command.read;
+
+import io.ostraka.node.command.support.FindQueryParser;
+import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.member.Member;
+import io.ostraka.node.view.Selection;
+import io.ostraka.query.collation.Collation;
+import io.ostraka.query.execute.DistinctValues;
+import io.ostraka.query.execute.Execution;
+import io.ostraka.query.execute.Row;
+import io.ostraka.query.plan.FindQuery;
+import io.ostraka.query.run.DocumentStream;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.request.DistinctRequest;
+
+/**
+ * Implements {@code distinct}.
+ *
+ * <pre>{ distinct: name, key: path, query?, hint? }  →  { values: [ … ] }</pre>
+ *
+ * Array elements count separately, and the values are sorted.
+ */
+public final class DistinctCommand implements Command<DistinctRequest> {
+    private final SnapshotOpener reading;
+    private final AggregateCommand aggregate;
+
+    public DistinctCommand(Member member, AggregateCommand aggregate) {
+        this.aggregate = aggregate;
+        reading = new SnapshotOpener(member);
+    }
+
+    @Override
+    public String name() {
+        return "distinct";
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.read("find");
+    }
+
+    @Override
+    public DistinctRequest parse(Fields fields) {
+        return DistinctRequest.parse(fields);
+    }
+
+    static FindQuery query(DistinctRequest request, Collation collation) {
+        return FindQueryParser.of(request.query(), RawDocument.EMPTY, request.hint()).collated(collation);
+    }
+
+    @Override
+    public RawDocument run(DistinctRequest request, Operation operation) {
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        Collation collation = reading.collation(namespace, request.collation());
+        Selection selection = Selection.of(
+                query(request, collation), reading.context(operation).with(collation));
+        DistinctValues values = new DistinctValues(FieldPath.of(request.key()), collation);
+        if (reading.view(operation, new Namespace(request.database(), request.collection()))
+                .isPresent()) {
+            try (DocumentStream shown = aggregate.documents(AggregateRequest.of(request), operation)) {
+                for (RawDocument document = shown.next(); document != null; document = shown.next()) {
+                    values.add(document);
+                }
+            }
+            return new RawBuilder().put("values", values.values()).build();
+        }
+        try (SnapshotOpener.Opened opened = reading.open(operation, new Namespace(request.database(), request.collection()))) {
+            if (opened.collection().isPresent()) {
+                try (Execution execution = selection.openDistinct(
+                        opened.view(), opened.collection().get(), FieldPath.of(request.key()))) {
+                    for (Row row = execution.next(); row != null; row = execution.next()) {
+                        values.add(row.document());
+                    }
+                }
+            }
+        }
+        return new RawBuilder().put("values", values.values()).build();
+    }
+}

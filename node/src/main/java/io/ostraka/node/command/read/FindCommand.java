@@ -1,0 +1,165 @@
+package io.ostraka.node.command.read;
+
+import io.ostraka.node.command.support.DocumentCursor;
+import io.ostraka.node.command.support.FindQueryParser;
+import io.ostraka.node.command.support.SnapshotOpener;
+import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.member.Member;
+import io.ostraka.node.view.Selection;
+import io.ostraka.node.view.View;
+import io.ostraka.query.execute.Execution;
+import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.RunContext;
+import io.ostraka.query.run.Work;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.cursor.CursorRegistry;
+import io.ostraka.command.cursor.OpenCursor;
+import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.request.FindRequest;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Implements {@code find}.
+ *
+ * <pre>{ find: name, filter?, sort?, projection?, hint?, skip?, limit?, batchSize?, singleBatch? }  →  { cursor: { firstBatch, id, ns } }</pre>
+ *
+ * A cursor reads one snapshot unless it is tailable.
+ */
+public final class FindCommand implements Command<FindRequest> {
+    private final Member member;
+    private final SnapshotOpener reading;
+    private final CursorRegistry cursors;
+    private final AggregateCommand aggregate;
+
+    public FindCommand(Member member, CursorRegistry cursors, AggregateCommand aggregate) {
+        this.aggregate = aggregate;
+        this.member = member;
+        this.cursors = cursors;
+        reading = new SnapshotOpener(member);
+    }
+
+    @Override
+    public String name() {
+        return "find";
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.read("find");
+    }
+
+    @Override
+    public FindRequest parse(Fields fields) {
+        return FindRequest.parse(fields);
+    }
+
+    @Override
+    public RawDocument run(FindRequest request, Operation operation) {
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        if (reading.view(operation, namespace).isPresent()) {
+            return aggregate.run(AggregateRequest.of(request), request.singleBatch(), operation);
+        }
+        Optional<RawDocument> answer =
+                PointRead.of(request).flatMap(point -> byId(point, request, namespace, operation));
+        if (answer.isPresent()) {
+            return answer.get();
+        }
+        DocumentCursor.Puller puller = new DocumentCursor.Puller(operation);
+        RunContext context = reading.spilling(
+                member.context(puller).with(reading.collation(namespace, request.collation())),
+                request.allowDiskUse(),
+                operation);
+        Selection selection = Selection.of(FindQueryParser.of(request, context), context);
+        Optional<CollectionEntry> tailed = request.tailable() ? present(namespace, operation) : Optional.empty();
+        if (tailed.isPresent()) {
+            return keep(tail(request, tailed.get(), selection, puller, operation), request, operation);
+        }
+        SnapshotOpener.Opened opened = reading.open(operation, namespace);
+        DocumentCursor cursor;
+        try {
+            DocumentStream documents = opened.collection()
+                    .map(collection -> documents(request, selection, opened.view(), collection))
+                    .orElseGet(() -> DocumentStream.of(List.of()));
+            cursor = new DocumentCursor(documents, opened, puller);
+        } catch (RuntimeException e) {
+            opened.close();
+            throw e;
+        }
+        return keep(cursor, request, operation);
+    }
+
+    private static DocumentStream documents(
+            FindRequest request, Selection selection, View view, CollectionEntry collection) {
+        if (request.returnKey()) {
+            return selection.openForKeys(view, collection).keys();
+        }
+        Execution execution = selection.open(view, collection);
+        return request.showRecordId() ? execution.withRecordIds() : execution.documents();
+    }
+
+    private Optional<CollectionEntry> present(Namespace namespace, Operation operation) {
+        try (SnapshotOpener.Opened opened = reading.open(operation, namespace)) {
+            return opened.collection();
+        }
+    }
+
+    private OpenCursor tail(
+            FindRequest request,
+            CollectionEntry collection,
+            Selection selection,
+            DocumentCursor.Puller puller,
+            Operation operation) {
+        operation.refuseInTransaction("a tailable cursor");
+        if (collection.capped().isEmpty()) {
+            throw BAD_VALUE.because(
+                    "error processing query: planner returned error :: caused by :: tailable cursor requested on non"
+                            + " capped collection %s",
+                    collection.namespace());
+        }
+        Selection all = new Selection(selection.query().skipping(0).limited(0), selection.test(), selection.context());
+        return new TailableCursor(
+                member.views(),
+                collection,
+                new TailableCursor.Words(
+                        all, request.showRecordId(), request.awaitData(), request.skip(), request.limit()),
+                puller);
+    }
+
+    private RawDocument keep(OpenCursor cursor, FindRequest request, Operation operation) {
+        return cursors.open(
+                cursor,
+                request.namespace(),
+                BatchReply.first(request.namespace(), request.firstBatch()),
+                request.singleBatch(),
+                request.noCursorTimeout(),
+                operation);
+    }
+
+    /** Runs an {@code _id} lookup, or returns empty if a collation or multiple matches require a plan. */
+    private Optional<RawDocument> byId(PointRead point, FindRequest request, Namespace namespace, Operation operation) {
+        try (SnapshotOpener.Opened opened = reading.open(operation, namespace)) {
+            Optional<CollectionEntry> collection = opened.collection();
+            if (collection.isPresent() && !point.isFor(collection.get())) {
+                return Optional.empty();
+            }
+            BatchReply batch = BatchReply.first(request.namespace(), 1);
+            List<RawDocument> found =
+                    collection.map(entry -> point.find(opened.view(), entry)).orElse(List.of());
+            if (found.size() > 1) {
+                return Optional.empty();
+            }
+            boolean unused = found.isEmpty() || batch.add(found.getFirst());
+            new DocumentCursor.Puller(operation).began(Work.BY_ID);
+            return Optional.of(batch.finish(0));
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.ostraka.node.command.read;
+
+import io.ostraka.node.command.support.DocumentCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.view.Selection;
+import io.ostraka.node.view.Tail;
+import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.watch.Awaiting;
+import io.ostraka.query.run.DocumentStream;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.cursor.OpenCursor;
+
+/**
+ * A tailable cursor on a capped collection. Each batch reads a new snapshot. With {@code awaitData}, a {@code getMore}
+ * waits for {@code maxTimeMS}, or one second. A cursor on an empty collection closes immediately.
+ */
+final class TailableCursor implements OpenCursor {
+    private final Views views;
+    private final Tail tail;
+    private final Words words;
+    private final DocumentCursor.Puller puller;
+    private RawDocument kept;
+    private long toSkip;
+    private long returned;
+    private boolean opened;
+
+    /**
+     * The cursor's query.
+     *
+     * @param selection the query without skip and limit
+     * @param limit 0 for none
+     */
+    record Words(Selection selection, boolean recordIds, boolean awaits, long skip, long limit) {}
+
+    /** Creates a cursor. The selection must have been created with {@code puller}. */
+    TailableCursor(Views views, CollectionEntry collection, Words words, DocumentCursor.Puller puller) {
+        this.views = views;
+        this.words = words;
+        this.puller = puller;
+        tail = new Tail(collection);
+        toSkip = words.skip();
+    }
+
+    @Override
+    public boolean fill(BatchReply batch, Operation asked) {
+        // On a getMore, maxTimeMS is the await time.
+        Operation operation = opened ? asked.unhurried() : asked;
+        boolean mayWait = opened && words.awaits();
+        Deadline until = Awaiting.until(asked);
+        opened = true;
+        puller.pulledBy(operation);
+        while (true) {
+            operation.checkAlive();
+            long seen = read(batch);
+            boolean full = batch.isFull() || kept != null;
+            if (isOver() || !full && !tail.hasBegun()) {
+                return true;
+            }
+            if (full || batch.count() > 0 || !mayWait || !Awaiting.changeAfter(seen, views, until, operation)) {
+                return false;
+            }
+        }
+    }
+
+    private boolean isOver() {
+        return words.limit() > 0 && returned == words.limit();
+    }
+
+    /** Adds new documents to the batch and returns the snapshot's time. */
+    private long read(BatchReply batch) {
+        if (kept != null && batch.add(kept)) {
+            kept = null;
+            returned++;
+        }
+        try (View view = views.open()) {
+            CollectionEntry now = tail.present(view);
+            if (batch.isFull() || kept != null) {
+                return view.time();
+            }
+            try (DocumentStream documents = open(view, now)) {
+                while (!batch.isFull() && !isOver()) {
+                    RawDocument next = documents.next();
+                    if (next == null) {
+                        break;
+                    }
+                    if (toSkip > 0) {
+                        toSkip--;
+                    } else if (batch.add(next)) {
+                        returned++;
+                    } else {
+                        kept = next;
+                        break;
+                    }
+                }
+            }
+            return view.time();
+        }
+    }
+
+    private DocumentStream open(View view, CollectionEntry now) {
+        var execution = words.selection()
+                .openNatural(tail.source(view, now, words.selection().query().filter()), now);
+        return words.recordIds() ? execution.withRecordIds() : execution.documents();
+    }
+
+    @Override
+    public void close() {
+        kept = null;
+    }
+}

@@ -1,0 +1,4 @@
+/**
+ * Find, count, distinct and aggregate on a member.
+ */
+package io.ostraka.node.command.read;

@@ -1,0 +1,176 @@
+package io.ostraka.node.command.replication;
+
+import static io.ostraka.core.error.ErrorCode.INVALID_REPLICA_SET_CONFIG;
+
+import io.ostraka.node.member.Member;
+import io.ostraka.node.set.MemberState;
+import io.ostraka.node.set.ReplicaSet;
+import io.ostraka.node.set.SetConfig;
+import io.ostraka.core.operation.Operation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDateTime;
+import org.bson.BsonDocument;
+import org.bson.BsonDouble;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
+
+/** Implements {@code replSetGetStatus} by querying the other members. */
+final class ReplicaSetStatus {
+    private final Member member;
+    private final ReplicaSet set;
+
+    ReplicaSetStatus(Member member) {
+        this.member = member;
+        set = member.set();
+    }
+
+    /** @throws io.ostraka.core.error.CommandException 94 NotYetInitialized */
+    BsonDocument of(Operation operation) {
+        SetConfig config = set.config().orElseThrow(ReplicaSet::notInitialized);
+        if (set.state() == MemberState.REMOVED) {
+            throw INVALID_REPLICA_SET_CONFIG.because(
+                    "This member was removed from %s. Run rs.status() or rs.add() on the primary.", set.name());
+        }
+        Optional<SetConfig.Member> self = set.self();
+        List<CompletableFuture<BsonDocument>> rows = new ArrayList<>();
+        for (SetConfig.Member each : config.members()) {
+            CompletableFuture<BsonDocument> row = new CompletableFuture<>();
+            rows.add(row);
+            if (self.isPresent() && self.get().equals(each)) {
+                row.complete(self(each, config));
+            } else {
+                Thread.ofVirtual()
+                        .name("status of " + each.host())
+                        .start(() -> row.complete(other(each, config, operation)));
+            }
+        }
+        BsonArray members = new BsonArray();
+        for (CompletableFuture<BsonDocument> row : rows) {
+            members.add(operation.await(row));
+        }
+        int voters =
+                (int) config.members().stream().filter(SetConfig.Member::votes).count();
+        BsonDocument opTime = MemberRole.opTime(member);
+        BsonDateTime last = date(member.views().time());
+        return new BsonDocument("set", new BsonString(set.name()))
+                .append("date", new BsonDateTime(member.settings().clock().wallMillis()))
+                .append("myState", new BsonInt32(set.state().number()))
+                .append("term", new BsonInt64(set.term()))
+                .append("syncSourceHost", new BsonString(syncSource()))
+                .append("syncSourceId", new BsonInt32(idOf(syncSource(), config)))
+                .append("heartbeatIntervalMillis", new BsonInt64(2000))
+                .append("majorityVoteCount", new BsonInt32(config.majority()))
+                .append("writeMajorityCount", new BsonInt32(config.majority()))
+                .append("votingMembersCount", new BsonInt32(voters))
+                .append("writableVotingMembersCount", new BsonInt32(voters))
+                .append(
+                        "optimes",
+                        new BsonDocument("lastCommittedOpTime", opTime)
+                                .append("lastCommittedWallTime", last)
+                                .append("readConcernMajorityOpTime", opTime)
+                                .append("appliedOpTime", opTime)
+                                .append("durableOpTime", opTime)
+                                .append("writtenOpTime", opTime)
+                                .append("lastAppliedWallTime", last)
+                                .append("lastDurableWallTime", last)
+                                .append("lastWrittenWallTime", last))
+                .append("members", members);
+    }
+
+    private String syncSource() {
+        return set.state() == MemberState.PRIMARY ? "" : set.primary().orElse("");
+    }
+
+    private static int idOf(String host, SetConfig config) {
+        return config.member(host).map(SetConfig.Member::id).orElse(-1);
+    }
+
+    private BsonDocument self(SetConfig.Member self, SetConfig config) {
+        MemberState state = set.state();
+        BsonDocument row = row(self, state, 1)
+                .append("uptime", new BsonInt64(member.uptimeSeconds()))
+                .append("optime", MemberRole.opTime(member))
+                .append("optimeDate", date(member.views().time()))
+                .append("optimeWritten", MemberRole.opTime(member))
+                .append("optimeWrittenDate", date(member.views().time()))
+                .append("lastAppliedWallTime", date(member.views().time()))
+                .append("lastDurableWallTime", date(member.views().time()))
+                .append("lastWrittenWallTime", date(member.views().time()))
+                .append("syncSourceHost", new BsonString(syncSource()))
+                .append("syncSourceId", new BsonInt32(idOf(syncSource(), config)))
+                .append("infoMessage", new BsonString(""));
+        if (state == MemberState.PRIMARY) {
+            BsonTimestamp elected = set.elected()
+                    .orElseGet(() -> new BsonTimestamp(member.views().time()));
+            row.append("electionTime", elected).append("electionDate", date(elected.getValue()));
+        }
+        if (set.maintained() > 0) {
+            row.append("maintenanceMode", new BsonInt32(set.maintained()));
+        }
+        return row.append("configVersion", new BsonInt32(config.version()))
+                .append("configTerm", new BsonInt64(config.term()))
+                .append("self", BsonBoolean.TRUE)
+                .append("lastHeartbeatMessage", new BsonString(""));
+    }
+
+    private BsonDocument other(SetConfig.Member other, SetConfig config, Operation operation) {
+        long asked = member.settings().clock().nanos();
+        Optional<BsonDocument> about = set.about(other, operation);
+        BsonDateTime now = new BsonDateTime(member.settings().clock().wallMillis());
+        if (about.isEmpty()) {
+            return row(other, MemberState.DOWN, 0)
+                    .append("uptime", new BsonInt64(0))
+                    .append("optime", new BsonDocument("ts", new BsonTimestamp(0)).append("t", new BsonInt64(-1)))
+                    .append("optimeDate", new BsonDateTime(0))
+                    .append("lastHeartbeat", now)
+                    .append("lastHeartbeatMessage", new BsonString("The member did not reply in time"));
+        }
+        BsonDocument told = about.get();
+        MemberState state = MemberState.of(told.getInt32("state").getValue());
+        String source = state == MemberState.PRIMARY ? "" : set.primary().orElse("");
+        BsonDocument opTime = new BsonDocument("ts", told.get("ts")).append("t", told.get("t"));
+        BsonDocument row = row(other, state, 1)
+                .append("uptime", told.get("uptime", new BsonInt64(0)))
+                .append("optime", opTime)
+                .append("optimeDurable", opTime)
+                .append("optimeWritten", opTime)
+                .append("optimeDate", told.get("date"))
+                .append("optimeDurableDate", told.get("date"))
+                .append("optimeWrittenDate", told.get("date"))
+                .append("lastAppliedWallTime", told.get("date"))
+                .append("lastDurableWallTime", told.get("date"))
+                .append("lastWrittenWallTime", told.get("date"))
+                .append("lastHeartbeat", now)
+                .append("lastHeartbeatRecv", now)
+                .append("pingMs", new BsonInt64((member.settings().clock().nanos() - asked) / 1_000_000))
+                .append("lastHeartbeatMessage", new BsonString(set.whyNotTheSame(other, told)))
+                .append("syncSourceHost", new BsonString(source))
+                .append("syncSourceId", new BsonInt32(idOf(source, config)))
+                .append("infoMessage", new BsonString(""));
+        if (told.get("elected") instanceof BsonTimestamp elected) {
+            row.append("electionTime", elected).append("electionDate", date(elected.getValue()));
+        }
+        // The configuration is replicated, so a caught-up member has the same one.
+        return row.append("configVersion", new BsonInt32(config.version()))
+                .append("configTerm", new BsonInt64(config.term()));
+    }
+
+    private static BsonDocument row(SetConfig.Member each, MemberState state, int health) {
+        return new BsonDocument("_id", new BsonInt32(each.id()))
+                .append("name", new BsonString(each.host()))
+                .append("health", new BsonDouble(health))
+                .append("state", new BsonInt32(state.number()))
+                .append("stateStr", new BsonString(state.text()));
+    }
+
+    private static BsonDateTime date(long time) {
+        return new BsonDateTime(Integer.toUnsignedLong(new BsonTimestamp(time).getTime()) * 1000);
+    }
+}

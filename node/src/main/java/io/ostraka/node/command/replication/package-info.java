@@ -1,0 +1,4 @@
+/**
+ * Replica set administration and status.
+ */
+package io.ostraka.node.command.replication;

@@ -1,0 +1,143 @@
+package io.ostraka.node.command.statistics;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.node.apply.Totals;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.member.Member;
+import io.ostraka.node.view.View;
+import io.ostraka.storage.DataFolder;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.bson.BsonDocument;
+import org.bson.BsonDouble;
+import org.bson.BsonInt64;
+
+/**
+ * Implements {@code dbStats}.
+ *
+ * <pre>{ dbStats: 1, scale?, freeStorage? }  →  { db, collections, objects, avgObjSize, dataSize, storageSize, indexes, indexSize, … }</pre>
+ *
+ * So that each collection counts once, a router sends {@code counted: {others, names}}, and the shard replies with
+ * {@code counted: {collections, views, indexes}} for those names or for all others.
+ */
+public final class DbStatsCommand implements Command<DbStatsCommand.Request> {
+    record Request(String database, int scale, boolean free, Optional<Counted> counted) {}
+
+    private record Counted(boolean others, Set<String> names) {
+        static Counted of(RawDocument sent) {
+            BsonDocument counted = sent.toBson();
+            Set<String> names = new HashSet<>();
+            counted.getArray("names").forEach(name -> names.add(name.asString().getValue()));
+            return new Counted(counted.getBoolean("others").getValue(), names);
+        }
+
+        boolean has(CollectionEntry entry) {
+            String name = entry.namespace().collection();
+            return names.contains(name) != others && !name.startsWith("system.resharding.");
+        }
+
+        BsonDocument count(List<CollectionEntry> all) {
+            List<CollectionEntry> here = all.stream().filter(this::has).toList();
+            long views = here.stream().filter(CollectionEntry::isView).count();
+            return new BsonDocument("collections", new BsonInt64(here.size() - views))
+                    .append("views", new BsonInt64(views))
+                    .append(
+                            "indexes",
+                            new BsonInt64(here.stream()
+                                    .mapToLong(entry -> entry.indexes().size())
+                                    .sum()));
+        }
+    }
+
+    private static final List<String> FREE = List.of("freeStorageSize", "indexFreeStorageSize", "totalFreeStorageSize");
+
+    private final Member member;
+    private final CollectionStats stats;
+
+    public DbStatsCommand(Member member) {
+        this.member = member;
+        stats = new CollectionStats(member);
+    }
+
+    @Override
+    public String name() {
+        return "dbStats";
+    }
+
+    @Override
+    public List<String> aliases() {
+        return List.of("dbstats");
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.database("dbStats", CommandRequirements.Kind.READ);
+    }
+
+    @Override
+    public Request parse(Fields fields) {
+        return new Request(
+                fields.database(),
+                CollStatsCommand.scale(fields),
+                fields.bool("freeStorage", false),
+                fields.document("counted").map(Counted::of));
+    }
+
+    @Override
+    public RawDocument run(Request request, Operation operation) {
+        long objects = 0;
+        long data = 0;
+        long storage = 0;
+        long indexes = 0;
+        long indexBytes = 0;
+        long views;
+        List<CollectionEntry> collections;
+        Optional<BsonDocument> counted;
+        try (View view = member.view()) {
+            collections = view.catalog().ofDatabase(request.database());
+            counted = request.counted().map(which -> which.count(collections));
+            views = collections.stream().filter(CollectionEntry::isView).count();
+            collections.removeIf(CollectionEntry::isView);
+            for (CollectionEntry entry : collections) {
+                Totals totals = view.totals(entry);
+                objects += totals.owned();
+                data += totals.ownedBytes();
+                storage += stats.storageBytes(entry);
+                for (IndexEntry index : entry.indexes()) {
+                    indexes++;
+                    indexBytes += stats.indexBytes(index);
+                }
+            }
+        }
+        double scale = request.scale();
+        RawBuilder reply = new RawBuilder()
+                .put("db", request.database())
+                .put("collections", (long) collections.size())
+                .put("views", views)
+                .put("objects", objects)
+                .put("avgObjSize", new BsonDouble(objects == 0 ? 0 : (double) data / objects))
+                .put("dataSize", new BsonDouble(data / scale))
+                .put("storageSize", new BsonDouble(storage / scale))
+                .put("indexes", indexes)
+                .put("indexSize", new BsonDouble(indexBytes / scale))
+                .put("totalSize", new BsonDouble((storage + indexBytes) / scale))
+                .put("scaleFactor", (long) request.scale());
+        if (request.free()) {
+            // RocksDB files contain no reusable space.
+            FREE.forEach(name -> reply.put(name, new BsonDouble(0)));
+        }
+        DataFolder.Disk disk = member.disk();
+        reply.put("fsUsedSize", new BsonDouble(disk.usedBytes() / scale))
+                .put("fsTotalSize", new BsonDouble(disk.totalBytes() / scale));
+        counted.ifPresent(counts -> reply.put("counted", counts));
+        return reply.build();
+    }
+}

@@ -1,0 +1,4 @@
+/**
+ * Size statistics of collections, databases and key ranges.
+ */
+package io.ostraka.node.command.statistics;

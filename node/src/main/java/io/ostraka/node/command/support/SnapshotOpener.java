@@ -1,0 +1,275 @@
+package io.ostraka.node.command.support;
+
+import static io.ostraka.core.error.ErrorCode.EXCEEDED_TIME_LIMIT;
+import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
+import static io.ostraka.core.error.ErrorCode.MIGRATION_CONFLICT;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
+import static io.ostraka.core.error.ErrorCode.SNAPSHOT_TOO_OLD;
+
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.Buckets;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ResolvedView;
+import io.ostraka.node.member.Member;
+import io.ostraka.node.view.View;
+import io.ostraka.query.collation.Collation;
+import io.ostraka.query.run.AllowedIndexes;
+import io.ostraka.query.run.RunContext;
+import io.ostraka.query.run.SpillSpace;
+import io.ostraka.storage.Overlay;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.admin.QuerySettings;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
+
+/** Opens snapshots for commands according to their read concern and shard version. Thread-safe. */
+public final class SnapshotOpener {
+    /** A snapshot and the command's collection, if it exists. */
+    public record Opened(View view, Optional<CollectionEntry> collection) implements AutoCloseable {
+        @Override
+        public void close() {
+            view.close();
+        }
+    }
+
+    /** The timeout for reaching a session's {@code afterClusterTime}. */
+    private static final long LONGEST_WAIT_NANOS = 30_000_000_000L;
+
+    /** How long a secondary waits before requesting a no-op write from the primary. */
+    private static final long FOLLOWS_NANOS = 100_000_000;
+
+    private final Member member;
+
+    public SnapshotOpener(Member member) {
+        this.member = member;
+    }
+
+    /** Opens a snapshot for a collection. The caller closes it. */
+    public Opened open(Operation operation, Namespace namespace) {
+        return open(operation, namespace, namespace::equals);
+    }
+
+    /** Opens a snapshot for a command that also reads the collections matching {@code concerned}. */
+    public Opened open(Operation operation, Namespace namespace, Predicate<Namespace> concerned) {
+        member.settings().guard().arrive(operation, namespace);
+        View view = view(operation, concerned);
+        try {
+            Optional<CollectionEntry> collection = view.find(namespace);
+            if (snapshotTime(operation).isPresent() && !operation.isInTransaction()) {
+                checkPlacedAsNow(operation, namespace, collection);
+            } else {
+                member.settings().guard().check(operation, namespace, collection);
+            }
+            collection.ifPresent(CollectionEntry::checkIsCollection);
+            return new Opened(view, collection);
+        } catch (RuntimeException e) {
+            view.close();
+            throw e;
+        }
+    }
+
+    /** Rejects a past snapshot if chunks have migrated since, because the router targets by current placement. */
+    private void checkPlacedAsNow(Operation operation, Namespace namespace, Optional<CollectionEntry> then) {
+        Optional<CollectionEntry> now = member.views().catalog().find(namespace);
+        member.settings().guard().check(operation, namespace, now);
+        boolean moved = !now.flatMap(CollectionEntry::ownership).equals(then.flatMap(CollectionEntry::ownership));
+        if (moved && operation.options().shardVersion().isPresent()) {
+            throw MIGRATION_CONFLICT.because(
+                    "Chunks of %s have migrated since the snapshot's time. Retry with a new snapshot.", namespace);
+        }
+    }
+
+    /** Returns the operation's {@code atClusterTime}. */
+    private static Optional<BsonTimestamp> snapshotTime(Operation operation) {
+        return time(operation, "atClusterTime");
+    }
+
+    private static Optional<BsonTimestamp> time(Operation operation, String field) {
+        return operation
+                .options()
+                .readConcern()
+                .map(concern -> concern.get(field))
+                .filter(BsonTimestamp.class::isInstance)
+                .map(BsonTimestamp.class::cast);
+    }
+
+    /** Resolves a view. For a router it throws CommandOnShardedViewNotSupportedOnMongod with the definition. */
+    public Optional<ResolvedView> view(Operation operation, Namespace namespace) {
+        Optional<CollectionEntry> entry = member.views().catalog().find(namespace);
+        if (entry.isEmpty()
+                && Buckets.isName(namespace)
+                && operation.options().shardVersion().isPresent()) {
+            // An empty reply would look like an empty time series, also in a dump.
+            throw NAMESPACE_NOT_FOUND.because(
+                    "Cannot read buckets of %s: the collection is not on its database's primary shard. Query "
+                            + "the time series collection instead.",
+                    namespace);
+        }
+        if (entry.isEmpty() || !entry.get().isView()) {
+            return Optional.empty();
+        }
+        member.settings().guard().arrive(operation, namespace);
+        Optional<ResolvedView> resolved = ResolvedView.of(member.views().catalog(), namespace);
+        if (operation.options().shardVersion().isPresent() && resolved.isPresent()) {
+            throw resolved.get().forRouter(namespace);
+        }
+        return resolved;
+    }
+
+    /** Returns the command's collation, or the collection's default. */
+    public Collation collation(Namespace namespace, Optional<RawDocument> asked) {
+        return collation(member, namespace, asked);
+    }
+
+    public static Collation collation(Member member, Namespace namespace, Optional<RawDocument> asked) {
+        if (asked.isPresent()) {
+            return Collation.of(asked);
+        }
+        return member.views()
+                .catalog()
+                .find(namespace)
+                .map(CollectionEntry::collation)
+                .orElse(Collation.SIMPLE);
+    }
+
+    /** Opens a snapshot, or borrows the transaction's. The caller closes it. */
+    public View view(Operation operation, Predicate<Namespace> concerned) {
+        Optional<View> own = member.transactions().view(operation);
+        if (own.isPresent()) {
+            return own.get();
+        }
+        awaitConcern(operation);
+        Optional<BsonTimestamp> time = snapshotTime(operation);
+        if (time.isEmpty()) {
+            awaitPrepared(operation, concerned);
+            return member.view();
+        }
+        View past = at(time.get(), operation);
+        try {
+            return member.preparedReads().complete(past, time.get().getValue(), concerned, operation);
+        } catch (RuntimeException e) {
+            past.close();
+            throw e;
+        }
+    }
+
+    /** Opens a transaction's snapshot, at {@code atClusterTime} if given. */
+    public View begin(Operation operation, Overlay overlay) {
+        Optional<BsonTimestamp> time = snapshotTime(operation);
+        if (time.isEmpty()) {
+            return member.views().open(overlay);
+        }
+        View past = at(time.get(), operation);
+        try {
+            return member.preparedReads().complete(past, time.get().getValue(), overlay, operation);
+        } catch (RuntimeException e) {
+            past.close();
+            throw e;
+        }
+    }
+
+    /** Waits for prepared transactions that the session may have seen commit on another shard. */
+    public void awaitPrepared(Operation operation, Predicate<Namespace> concerned) {
+        if (time(operation, "afterClusterTime").isPresent()) {
+            member.preparedReads()
+                    .await(time(operation, "afterClusterTime").get().getValue(), concerned, operation);
+        }
+    }
+
+    /** Returns a query context that can spill if {@code allowDiskUse} or its default permits. */
+    public RunContext spilling(RunContext context, boolean allowed, Operation operation) {
+        boolean named = operation.request().find("allowDiskUse") != null;
+        RunContext ruled = ruled(context, operation);
+        return allowed && (named || member.parameters().diskUse()) ? ruled : ruled.with(SpillSpace.NONE);
+    }
+
+    /** Returns the operation's query context. */
+    public RunContext context(Operation operation) {
+        return ruled(member.context(new DocumentCursor.Puller(operation)), operation);
+    }
+
+    /** Applies the index restrictions of query settings. */
+    private static RunContext ruled(RunContext context, Operation operation) {
+        return QuerySettings.carriedBy(operation.request())
+                .map(settings -> context.with(new AllowedIndexes(QuerySettings.indexes(settings))))
+                .orElse(context);
+    }
+
+    /** Waits until the operation's read concern is satisfied. */
+    public void awaitConcern(Operation operation) {
+        Optional<RawDocument> concern = operation.options().readConcern();
+        if (concern.isEmpty()) {
+            return;
+        }
+        RawCursor level = concern.get().find("level");
+        String name = level == null ? "local" : level.string();
+        switch (name) {
+            case "local", "majority", "available" -> {} // All applied writes are majority-committed.
+            case "linearizable" -> member.noop(operation);
+            case "snapshot" -> {} // The snapshot's time is handled when it is opened.
+            default -> throw ErrorCode.BAD_VALUE.because("Unrecognized readConcern level '%s'", name);
+        }
+        awaitTime(concern.get().get("afterClusterTime"), "afterClusterTime", operation);
+    }
+
+    private void awaitTime(BsonValue wanted, String field, Operation operation) {
+        if (wanted instanceof BsonTimestamp time) {
+            reach(time, "readConcern " + field, operation);
+        }
+    }
+
+    /**
+     * Waits until this member has applied a time, using a no-op write if it is idle. Throws InvalidOptions for a
+     * future time, and ExceededTimeLimit after 30 seconds.
+     *
+     * @param what the time's name, for error messages
+     */
+    public void reach(BsonTimestamp time, String what, Operation operation) {
+        if (Long.compareUnsigned(member.views().time(), time.getValue()) < 0) {
+            // The time is from another shard, so an idle member would never reach it.
+            member.clock().heard(time, operation.client().ofCluster());
+            if (Long.compareUnsigned(member.clock().reading().getValue(), time.getValue()) < 0) {
+                throw INVALID_OPTIONS.because("%s value must not be greater than the current clusterTime", what);
+            }
+            if (member.isLeader()) {
+                member.noopAfter(time, operation);
+            } else if (!operation.waitFor(member.views().progress().reaches(time.getValue()), FOLLOWS_NANOS)) {
+                member.set().askForNoop(operation);
+            }
+        }
+        operation.await(
+                member.views().progress().reaches(time.getValue()),
+                LONGEST_WAIT_NANOS,
+                () -> EXCEEDED_TIME_LIMIT.because(
+                        "Timed out waiting for this member to reach the session's afterClusterTime. Retry, or "
+                                + "read without causal consistency."));
+    }
+
+    /** Opens the snapshot at a time. Throws SnapshotTooOld if that time has passed without being retained. */
+    public View at(BsonTimestamp time, Operation operation) {
+        long wanted = time.getValue();
+        member.views().cuts().want(wanted);
+        try {
+            Optional<View> kept = member.views().at(wanted);
+            if (kept.isPresent()) {
+                return kept.get();
+            }
+            if (Long.compareUnsigned(member.views().time(), wanted) <= 0) {
+                reach(new BsonTimestamp(wanted + 1), "readConcern atClusterTime", operation);
+            }
+            return member.views()
+                    .at(wanted)
+                    .orElseThrow(() -> SNAPSHOT_TOO_OLD.because(
+                            "Read timestamp (%d, %d) is older than the oldest available timestamp. Snapshots are "
+                                    + "retained for one minute; start a new one.",
+                            Integer.toUnsignedLong(time.getTime()), Integer.toUnsignedLong(time.getInc())));
+        } finally {
+            member.views().cuts().unwant(wanted);
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.ostraka.node.command.transaction;
+
+import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.node.member.Member;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandDecorator;
+import io.ostraka.core.operation.Operation;
+import java.util.List;
+import java.util.Set;
+import org.bson.BsonString;
+
+/** Runs a command within a transaction, under its session's lock. An error aborts the transaction. */
+public final class Transactional<R> implements CommandDecorator<R> {
+    /** The commands allowed in transactions. */
+    private static final Set<String> ALLOWED = Set.of(
+            "aggregate",
+            "bulkWrite",
+            "create",
+            "createIndexes",
+            "delete",
+            "distinct",
+            "find",
+            "findAndModify",
+            "getMore",
+            "insert",
+            "killCursors",
+            "update");
+
+    private final Member member;
+    private final Command<R> inner;
+    private final SnapshotOpener reading;
+
+    private Transactional(Member member, Command<R> inner) {
+        this.member = member;
+        this.inner = inner;
+        reading = new SnapshotOpener(member);
+    }
+
+    /** Decorates the commands that are allowed in transactions. */
+    public static List<Command<?>> wrap(Member member, List<Command<?>> commands) {
+        return commands.stream()
+                .<Command<?>>map(command -> wrap(member, command))
+                .toList();
+    }
+
+    private static <R> Command<R> wrap(Member member, Command<R> command) {
+        return ALLOWED.contains(command.name()) ? new Transactional<>(member, command) : command;
+    }
+
+    @Override
+    public Command<R> inner() {
+        return inner;
+    }
+
+    @Override
+    public boolean inTransactions() {
+        return true;
+    }
+
+    @Override
+    public RawDocument run(R request, Operation operation) {
+        if (!operation.isInTransaction()) {
+            return inner.run(request, operation);
+        }
+        if (operation.options().transaction() == Operation.InTransaction.STARTS) {
+            reading.awaitConcern(operation);
+            reading.awaitPrepared(operation, _ -> true); // later statements may read any collection
+        }
+        boolean mayCreate =
+                operation.options().transaction() == Operation.InTransaction.STARTS && !collectionExists(operation);
+        try {
+            return statement(request, false, operation);
+        } catch (CommandException failed) {
+            if (mayCreate && failed.code() == ErrorCode.WRITE_CONFLICT && collectionExists(operation)) {
+                // A concurrent create won. The client has seen nothing of this snapshot, so a newer one can replace it.
+                return statement(request, true, operation);
+            }
+            throw failed;
+        }
+    }
+
+    private boolean collectionExists(Operation operation) {
+        return operation.request().get(operation.request().firstName()) instanceof BsonString name
+                && member.views()
+                        .catalog()
+                        .find(operation.database() + "." + name.getValue())
+                        .isPresent();
+    }
+
+    private RawDocument statement(R request, boolean restart, Operation operation) {
+        return member.transactions()
+                .statement(
+                        member.parts(),
+                        operation,
+                        restart,
+                        overlay -> reading.begin(operation, overlay),
+                        () -> inner.run(request, operation));
+    }
+}

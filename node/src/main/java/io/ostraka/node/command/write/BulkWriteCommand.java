@@ -1,0 +1,66 @@
+package io.ostraka.node.command.write;
+
+import io.ostraka.node.command.support.FirstBatch;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.cursor.CursorRegistry;
+import io.ostraka.command.request.BulkWriteRequest;
+import io.ostraka.command.request.BulkWriteResults;
+import io.ostraka.command.request.DeleteRequest;
+import io.ostraka.command.request.InsertRequest;
+import io.ostraka.command.request.UpdateRequest;
+
+/**
+ * {@code bulkWrite}: inserts, updates and deletes of several collections.
+ *
+ * <pre>
+ * { bulkWrite: 1, ops: [ { insert|update|delete: which of nsInfo, … } ], nsInfo: [ { ns } ], ordered?, errorsOnly?, cursor? }
+ *   →  { cursor: { firstBatch: [ { ok, idx, n, nModified?, upserted?, code?, errmsg? } ], … }, nErrors, nInserted, … }
+ * </pre>
+ */
+public final class BulkWriteCommand implements Command<BulkWriteRequest> {
+    private final InsertCommand insert;
+    private final UpdateCommand update;
+    private final DeleteCommand delete;
+    private final CursorRegistry cursors;
+
+    public BulkWriteCommand(InsertCommand insert, UpdateCommand update, DeleteCommand delete, CursorRegistry cursors) {
+        this.insert = insert;
+        this.update = update;
+        this.delete = delete;
+        this.cursors = cursors;
+    }
+
+    @Override
+    public String name() {
+        return "bulkWrite";
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.admin("bulkWrite", CommandRequirements.Kind.WRITE);
+    }
+
+    @Override
+    public BulkWriteRequest parse(Fields fields) {
+        return BulkWriteRequest.parse(fields);
+    }
+
+    @Override
+    public RawDocument run(BulkWriteRequest request, Operation operation) {
+        BulkWriteResults results = BulkWriteResults.of(request, this::run, operation);
+        return results.withTotals(
+                FirstBatch.of(results.rows(), BulkWriteRequest.NAMESPACE, request.batchSize(), cursors, operation));
+    }
+
+    private RawDocument run(BulkWriteRequest.Kind kind, Fields fields, Operation part) {
+        return switch (kind) {
+            case INSERT -> insert.run(InsertRequest.parse(fields), part);
+            case UPDATE -> update.run(UpdateRequest.parse(fields), part);
+            case DELETE -> delete.run(DeleteRequest.parse(fields), part);
+        };
+    }
+}

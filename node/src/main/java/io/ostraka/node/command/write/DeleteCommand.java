@@ -1,0 +1,110 @@
+package io.ostraka.node.command.write;
+
+import io.ostraka.node.command.support.DocumentCursor;
+import io.ostraka.node.command.support.FindQueryParser;
+import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.member.Member;
+import io.ostraka.node.write.Editor;
+import io.ostraka.node.write.Recorded;
+import io.ostraka.query.collation.Collation;
+import io.ostraka.query.expression.Variables;
+import io.ostraka.query.plan.FindQuery;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.DeleteRequest;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Implements {@code delete}.
+ *
+ * <pre>{ delete: name, deletes: [ { q, limit: 0|1, hint? }, … ], ordered? }  →  { n, writeErrors? }</pre>
+ */
+public final class DeleteCommand implements Command<DeleteRequest> {
+    private final Member member;
+    private final UpdateExecutor changing;
+
+    public DeleteCommand(Member member) {
+        this.member = member;
+        changing = new UpdateExecutor(member);
+    }
+
+    @Override
+    public String name() {
+        return "delete";
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.write("remove");
+    }
+
+    @Override
+    public DeleteRequest parse(Fields fields) {
+        return DeleteRequest.parse(fields);
+    }
+
+    public static FindQuery query(DeleteRequest.Statement statement, Variables variables, Collation collation) {
+        return FindQueryParser.of(statement.filter(), RawDocument.EMPTY, statement.hint(), variables)
+                .collated(collation);
+    }
+
+    @Override
+    public RawDocument run(DeleteRequest request, Operation operation) {
+        Variables variables = Variables.of(request.let(), member.context(new DocumentCursor.Puller(operation)));
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        member.settings().guard().arrive(operation, namespace);
+        WriteReply.refuseNumbered(
+                operation, request.statements().stream().anyMatch(DeleteRequest.Statement::multi), "limit=0");
+        StatementRunner statements = new StatementRunner(DeleteCommand::result, operation);
+        statements.run(
+                member,
+                request.statements().size(),
+                request.ordered(),
+                (index, recorded) -> one(namespace, request.statements().get(index), variables, recorded, operation),
+                new StatementRunner.Together() {
+                    @Override
+                    public Optional<Editor.One> one(int index) {
+                        DeleteRequest.Statement statement = request.statements().get(index);
+                        return statement.multi() || statement.within().isPresent()
+                                ? Optional.empty()
+                                : Optional.of(changing.delete(
+                                        query(
+                                                statement,
+                                                variables,
+                                                SnapshotOpener.collation(member, namespace, statement.collation())),
+                                        operation));
+                    }
+
+                    @Override
+                    public List<Editor.Outcome> run(List<Editor.One> ones, Recorded recorded) {
+                        return member.editor().together(namespace, ones, recorded, operation);
+                    }
+                });
+        return statements.answer(false);
+    }
+
+    private Editor.Outcome one(
+            Namespace namespace,
+            DeleteRequest.Statement statement,
+            Variables variables,
+            Recorded recorded,
+            Operation operation) {
+        return changing.delete(
+                namespace,
+                query(statement, variables, SnapshotOpener.collation(member, namespace, statement.collation())),
+                statement.multi(),
+                statement.within(),
+                recorded,
+                operation);
+    }
+
+    private static RawDocument result(Editor.Outcome outcome) {
+        return new RawBuilder().put("n", (int) outcome.modified()).build();
+    }
+}

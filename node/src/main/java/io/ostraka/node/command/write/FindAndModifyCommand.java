@@ -1,0 +1,142 @@
+package io.ostraka.node.command.write;
+
+import io.ostraka.node.command.support.DocumentCursor;
+import io.ostraka.node.command.support.FindQueryParser;
+import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.member.Member;
+import io.ostraka.node.write.Editor;
+import io.ostraka.node.write.Recorded;
+import io.ostraka.query.collation.Collation;
+import io.ostraka.query.expression.Variables;
+import io.ostraka.query.plan.FindQuery;
+import io.ostraka.query.projection.Projection;
+import io.ostraka.query.projection.Projector;
+import io.ostraka.query.run.RunContext;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.FindAndModifyRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.bson.BsonNull;
+
+/**
+ * Implements {@code findAndModify}.
+ *
+ * <pre>
+ * { findAndModify: name, query?, sort?, update | remove: true, new?, upsert?, fields?, arrayFilters?, hint? }
+ *   →  { lastErrorObject: { n, updatedExisting?, upserted? }, value: document or null }
+ * </pre>
+ */
+public final class FindAndModifyCommand implements Command<FindAndModifyRequest> {
+    private final Member member;
+    private final UpdateExecutor changing;
+
+    public FindAndModifyCommand(Member member) {
+        this.member = member;
+        changing = new UpdateExecutor(member);
+    }
+
+    @Override
+    public String name() {
+        return "findAndModify";
+    }
+
+    @Override
+    public List<String> aliases() {
+        return List.of("findandmodify");
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.write("findAndModify");
+    }
+
+    @Override
+    public FindAndModifyRequest parse(Fields fields) {
+        return FindAndModifyRequest.parse(fields);
+    }
+
+    public static FindQuery query(FindAndModifyRequest request, Variables variables, Collation collation) {
+        return FindQueryParser.of(request.query(), request.sort(), request.hint(), variables)
+                .collated(collation);
+    }
+
+    @Override
+    public RawDocument run(FindAndModifyRequest request, Operation operation) {
+        Variables variables = Variables.of(request.let(), member.context(new DocumentCursor.Puller(operation)));
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        FindQuery query = query(request, variables, SnapshotOpener.collation(member, namespace, request.collation()));
+        UnaryOperator<RawDocument> projection = projection(request, query, variables, operation);
+        member.settings().guard().arrive(operation, namespace);
+        return member.sessions().held(operation, session -> {
+            int number = operation.options().statement(0);
+            Optional<RawDocument> first = session.first(number);
+            if (first.isPresent()) {
+                Recorded.checkKind(first.get(), "lastErrorObject");
+                return finish(new RawBuilder().elements(first.get()).put("retriedStmtId", number));
+            }
+            Recorded recorded = Recorded.one(session, number, outcome -> answer(request, outcome, projection));
+            Editor.Outcome outcome = request.remove()
+                    ? changing.delete(namespace, query, false, Optional.empty(), recorded, operation)
+                    : changing.update(
+                            namespace,
+                            query,
+                            request.update().orElseThrow(),
+                            request.arrayFilters(),
+                            variables,
+                            false,
+                            request.upsert(),
+                            Optional.empty(),
+                            request.bypass(),
+                            Optional.empty(),
+                            recorded,
+                            operation);
+            return finish(new RawBuilder().elements(answer(request, outcome, projection)));
+        });
+    }
+
+    private static RawDocument finish(RawBuilder reply) {
+        return WriteReply.finish(reply, List.of());
+    }
+
+    /** Builds the result, which is also stored for retries. */
+    private static RawDocument answer(
+            FindAndModifyRequest request, Editor.Outcome outcome, UnaryOperator<RawDocument> projection) {
+        RawBuilder reply = new RawBuilder().openDocument("lastErrorObject");
+        if (request.remove()) {
+            reply.put("n", (int) outcome.modified()).close();
+            return value(reply, outcome.before().map(projection)).build();
+        }
+        boolean existed = outcome.matched() > 0;
+        reply.put("n", existed || outcome.upserted().isPresent() ? 1 : 0).put("updatedExisting", existed);
+        outcome.upserted().ifPresent(document -> reply.value("upserted", document.find("_id")));
+        Optional<RawDocument> shown = request.answerNew() ? outcome.after() : outcome.before();
+        return value(reply.close(), shown.map(projection)).build();
+    }
+
+    private static RawBuilder value(RawBuilder reply, Optional<RawDocument> document) {
+        return document.isEmpty() ? reply.put("value", BsonNull.VALUE) : reply.put("value", document.get());
+    }
+
+    /** Compiles the projection before the write, so that an invalid one changes nothing. */
+    private UnaryOperator<RawDocument> projection(
+            FindAndModifyRequest request, FindQuery query, Variables variables, Operation operation) {
+        if (request.projection().isEmpty()) {
+            return UnaryOperator.identity();
+        }
+        Projection projection = Projection.parseFind(request.projection(), variables);
+        if (request.answerNew() && projection.isPositional()) {
+            throw ErrorCode.BAD_VALUE.because("cannot use a positional projection and return the new document");
+        }
+        RunContext context =
+                member.context(new DocumentCursor.Puller(operation)).with(query.collation());
+        return Projector.of(projection, query.filter(), context)::apply;
+    }
+}

@@ -1,0 +1,110 @@
+package io.ostraka.node.command.write;
+
+import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.Buckets;
+import io.ostraka.node.member.Member;
+import io.ostraka.node.write.HeldSession;
+import io.ostraka.node.write.Inserter;
+import io.ostraka.node.write.Recorded;
+import io.ostraka.node.write.WriteError;
+import io.ostraka.query.timeseries.BucketInsert;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.InsertRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Implements {@code insert}.
+ *
+ * <pre>{ insert: name, documents: [ … ], ordered? }  →  { n, writeErrors? }</pre>
+ *
+ * An ordered insert stops at its first error. A missing collection is created.
+ */
+public final class InsertCommand implements Command<InsertRequest> {
+    private static final RawDocument ONE = new RawBuilder().put("n", 1).build();
+
+    private final Member member;
+
+    public InsertCommand(Member member) {
+        this.member = member;
+    }
+
+    @Override
+    public String name() {
+        return "insert";
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.write("insert");
+    }
+
+    @Override
+    public InsertRequest parse(Fields fields) {
+        return InsertRequest.parse(fields);
+    }
+
+    @Override
+    public RawDocument run(InsertRequest request, Operation operation) {
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        member.settings().guard().arrive(operation, namespace);
+        Optional<Buckets> buckets = Buckets.of(member.views().catalog(), namespace);
+        if (buckets.isPresent()) {
+            return unpacked(request, buckets.get(), operation);
+        }
+        return member.sessions().held(operation, session -> {
+            if (!session.isNumbered()) {
+                Inserter.Outcome outcome = member.inserter(request.bypass())
+                        .insert(namespace, request.documents(), request.ordered(), operation);
+                return WriteReply.finish(new RawBuilder().put("n", outcome.inserted()), outcome.errors());
+            }
+            return numbered(request, namespace, session, operation);
+        });
+    }
+
+    /** Unpacks time series buckets from a dump. A retry fails on duplicate {@code _id} values. */
+    private RawDocument unpacked(InsertRequest request, Buckets buckets, Operation operation) {
+        Namespace series = buckets.series().namespace();
+        if (buckets.series().ownership().isPresent()) {
+            throw ILLEGAL_OPERATION.because("%s is sharded: insert its buckets through a router", series);
+        }
+        return BucketInsert.run(buckets.layout(), request.documents(), request.ordered(), measurements -> {
+            Inserter.Outcome outcome =
+                    member.inserter(request.bypass()).insert(series, measurements, request.ordered(), operation);
+            return WriteReply.finish(new RawBuilder(), outcome.errors());
+        });
+    }
+
+    private RawDocument numbered(InsertRequest request, Namespace namespace, HeldSession session, Operation operation) {
+        Operation.Options options = operation.options();
+        List<Integer> places = new ArrayList<>();
+        List<Integer> retried = new ArrayList<>();
+        List<RawDocument> documents = new ArrayList<>();
+        for (int i = 0; i < request.documents().size(); i++) {
+            if (session.first(options.statement(i)).isPresent()) {
+                retried.add(options.statement(i));
+            } else {
+                places.add(i);
+                documents.add(request.documents().get(i));
+            }
+        }
+        Recorded recorded = new Recorded(session, place -> options.statement(places.get(place)), _ -> ONE);
+        Inserter.Outcome outcome =
+                member.inserter(request.bypass()).insert(namespace, documents, request.ordered(), recorded, operation);
+        List<WriteError> errors = new ArrayList<>();
+        for (WriteError error : outcome.errors()) {
+            errors.add(new WriteError(places.get(error.index()), error.error()));
+        }
+        RawBuilder reply = new RawBuilder().put("n", outcome.inserted() + retried.size());
+        WriteReply.retried(reply, retried);
+        return WriteReply.finish(reply, errors);
+    }
+}

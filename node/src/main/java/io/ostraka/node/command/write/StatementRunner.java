@@ -1,0 +1,172 @@
+package io.ostraka.node.command.write;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.node.member.Member;
+import io.ostraka.node.write.Editor;
+import io.ostraka.node.write.HeldSession;
+import io.ostraka.node.write.Recorded;
+import io.ostraka.node.write.WriteError;
+import io.ostraka.core.operation.Operation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Runs update or delete statements in order, at most once per statement ID, and totals their results. Single use. */
+final class StatementRunner {
+    @FunctionalInterface
+    interface Statement {
+        /** Runs the statement; {@code recorded} stores its result in the same proposal. */
+        Editor.Outcome run(int index, Recorded recorded);
+    }
+
+    /** Runs compatible statements in one proposal. */
+    interface Together {
+        /** Returns empty for a statement that must run alone. */
+        Optional<Editor.One> one(int index);
+
+        /** See {@link Editor#together}. */
+        List<Editor.Outcome> run(List<Editor.One> statements, Recorded recorded);
+    }
+
+    private static final int TOGETHER_MAX = 1_000;
+
+    private final Function<Editor.Outcome, RawDocument> result;
+    private final Operation operation;
+    private final List<RawDocument> upserted = new ArrayList<>();
+    private final List<Integer> retried = new ArrayList<>();
+    private final List<WriteError> errors = new ArrayList<>();
+    private long n;
+    private long modified;
+    private int done;
+
+    /** Creates a runner; {@code result} builds the {@code {n, nModified?, _id?}} that a retry returns. */
+    StatementRunner(Function<Editor.Outcome, RawDocument> result, Operation operation) {
+        this.result = result;
+        this.operation = operation;
+    }
+
+    /**
+     * Runs the statements. Throws if the operation ends, or if the shard version is stale before anything was written.
+     */
+    void run(Member member, int count, boolean ordered, Statement statement, Together together) {
+        boolean unused = member.sessions().held(operation, session -> {
+            forget();
+            return all(session, count, ordered, statement, together);
+        });
+    }
+
+    /** Resets the totals for a new attempt. */
+    private void forget() {
+        upserted.clear();
+        retried.clear();
+        errors.clear();
+        n = 0;
+        modified = 0;
+        done = 0;
+    }
+
+    /** Returns whether all statements succeeded. */
+    private boolean all(HeldSession session, int count, boolean ordered, Statement statement, Together together) {
+        int most = operation.isInTransaction() ? 0 : TOGETHER_MAX;
+        for (int i = 0; i < count; i++) {
+            try {
+                if (most > 1 && i + 1 < count) {
+                    int end = Math.min(count, i + most);
+                    List<Editor.Outcome> outcomes = together(session, i, end, together);
+                    for (Editor.Outcome outcome : outcomes) {
+                        add(i++, result.apply(outcome));
+                    }
+                    if (i == count) {
+                        break;
+                    }
+                    // Backs off when many statements cannot be batched.
+                    most = i == end ? TOGETHER_MAX : Math.max(most / 4, 2 * outcomes.size());
+                }
+                add(i, once(session, i, statement));
+            } catch (CommandException refused) {
+                boolean nothingDone = done == 0 && errors.isEmpty();
+                if (WriteReply.endsAll(refused, operation)
+                        || refused.code().kind() == ErrorCode.Kind.ROUTING && nothingDone) {
+                    throw refused;
+                }
+                errors.add(new WriteError(i, refused));
+                if (ordered) {
+                    break;
+                }
+            }
+        }
+        return errors.isEmpty();
+    }
+
+    private List<Editor.Outcome> together(HeldSession session, int from, int end, Together together) {
+        List<Editor.One> statements = new ArrayList<>();
+        for (int i = from; i < end; i++) {
+            Optional<Editor.One> one =
+                    session.first(operation.options().statement(i)).isPresent() ? Optional.empty() : one(i, together);
+            if (one.isEmpty()) {
+                break;
+            }
+            statements.add(one.get());
+        }
+        return statements.size() < 2
+                ? List.of()
+                : together.run(
+                        statements,
+                        new Recorded(session, place -> operation.options().statement(from + place), result));
+    }
+
+    /** An invalid statement reports its error when it runs alone. */
+    private static Optional<Editor.One> one(int index, Together together) {
+        try {
+            return together.one(index);
+        } catch (CommandException wrong) {
+            return Optional.empty();
+        }
+    }
+
+    private RawDocument once(HeldSession session, int index, Statement statement) {
+        int number = operation.options().statement(index);
+        Optional<RawDocument> first = session.first(number);
+        if (first.isPresent()) {
+            Recorded.checkKind(first.get(), "n");
+            retried.add(number);
+            return first.get();
+        }
+        RawDocument answer = result.apply(statement.run(index, Recorded.one(session, number, result)));
+        session.idle(number, answer);
+        return answer;
+    }
+
+    private void add(int index, RawDocument answer) {
+        done++;
+        n += answer.find("n").int32();
+        RawCursor changed = answer.find("nModified");
+        modified += changed == null ? 0 : changed.int32();
+        RawCursor id = answer.find("_id");
+        if (id != null) {
+            upserted.add(new RawBuilder().put("index", index).element(id).build());
+        }
+    }
+
+    /** Builds the reply, with {@code nModified} if {@code tellsModified} is set. */
+    RawDocument answer(boolean tellsModified) {
+        RawBuilder reply = new RawBuilder().put("n", (int) n);
+        if (tellsModified) {
+            reply.put("nModified", (int) modified);
+        }
+        if (!upserted.isEmpty()) {
+            reply.openArray("upserted");
+            for (int i = 0; i < upserted.size(); i++) {
+                reply.put(Integer.toString(i), upserted.get(i));
+            }
+            reply.close();
+        }
+        WriteReply.retried(reply, retried);
+        return WriteReply.finish(reply, errors);
+    }
+}

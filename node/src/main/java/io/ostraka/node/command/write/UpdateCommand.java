@@ -1,0 +1,148 @@
+package io.ostraka.node.command.write;
+
+import io.ostraka.node.command.support.DocumentCursor;
+import io.ostraka.node.command.support.FindQueryParser;
+import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.member.Member;
+import io.ostraka.node.write.Editor;
+import io.ostraka.node.write.Recorded;
+import io.ostraka.query.collation.Collation;
+import io.ostraka.query.expression.Variables;
+import io.ostraka.query.plan.FindQuery;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.Bypass;
+import io.ostraka.command.request.UpdateRequest;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * {@code update}: changes documents that match.
+ *
+ * <pre>
+ * { update: name, updates: [ { q, u, multi?, upsert?, arrayFilters?, hint?, sort? }, … ], ordered? }
+ *   →  { n, nModified, upserted: [ { index, _id } ]?, writeErrors? }
+ * </pre>
+ */
+public final class UpdateCommand implements Command<UpdateRequest> {
+    private final Member member;
+    private final UpdateExecutor changing;
+
+    public UpdateCommand(Member member) {
+        this.member = member;
+        changing = new UpdateExecutor(member);
+    }
+
+    @Override
+    public String name() {
+        return "update";
+    }
+
+    @Override
+    public CommandRequirements needs() {
+        return CommandRequirements.write("update");
+    }
+
+    @Override
+    public UpdateRequest parse(Fields fields) {
+        return UpdateRequest.parse(fields);
+    }
+
+    public static FindQuery query(UpdateRequest.Statement statement, Variables variables, Collation collation) {
+        return FindQueryParser.of(
+                        statement.filter(), statement.sort().orElse(RawDocument.EMPTY), statement.hint(), variables)
+                .collated(collation);
+    }
+
+    @Override
+    public RawDocument run(UpdateRequest request, Operation operation) {
+        Variables variables = Variables.of(request.let(), member.context(new DocumentCursor.Puller(operation)));
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        member.settings().guard().arrive(operation, namespace);
+        WriteReply.refuseNumbered(
+                operation, request.statements().stream().anyMatch(UpdateRequest.Statement::multi), "multi=true");
+        StatementRunner statements = new StatementRunner(UpdateCommand::result, operation);
+        statements.run(
+                member,
+                request.statements().size(),
+                request.ordered(),
+                (index, recorded) -> one(
+                        namespace, request.statements().get(index), request.bypass(), variables, recorded, operation),
+                new StatementRunner.Together() {
+                    @Override
+                    public Optional<Editor.One> one(int index) {
+                        return together(
+                                namespace, request.statements().get(index), request.bypass(), variables, operation);
+                    }
+
+                    @Override
+                    public List<Editor.Outcome> run(List<Editor.One> ones, Recorded recorded) {
+                        return member.editor(request.bypass()).together(namespace, ones, recorded, operation);
+                    }
+                });
+        return statements.answer(true);
+    }
+
+    private Optional<Editor.One> together(
+            Namespace namespace,
+            UpdateRequest.Statement statement,
+            Bypass bypass,
+            Variables variables,
+            Operation operation) {
+        boolean plain = !statement.multi()
+                && statement.constants().isEmpty()
+                && statement.sort().isEmpty()
+                && statement.within().isEmpty();
+        return plain
+                ? Optional.of(changing.update(
+                        query(statement, variables, SnapshotOpener.collation(member, namespace, statement.collation())),
+                        statement.update(),
+                        statement.arrayFilters(),
+                        variables,
+                        statement.upsert(),
+                        statement.supplied(),
+                        bypass,
+                        operation))
+                : Optional.empty();
+    }
+
+    private Editor.Outcome one(
+            Namespace namespace,
+            UpdateRequest.Statement statement,
+            Bypass bypass,
+            Variables shared,
+            Recorded recorded,
+            Operation operation) {
+        Variables variables = statement
+                .constants()
+                .map(constants -> shared.with(constants.toBson()))
+                .orElse(shared);
+        return changing.update(
+                namespace,
+                query(statement, variables, SnapshotOpener.collation(member, namespace, statement.collation())),
+                statement.update(),
+                statement.arrayFilters(),
+                variables,
+                statement.multi(),
+                statement.upsert(),
+                statement.supplied(),
+                bypass,
+                statement.within(),
+                recorded,
+                operation);
+    }
+
+    /** Builds a statement's result, which is also stored for retries. */
+    private static RawDocument result(Editor.Outcome outcome) {
+        RawBuilder result = new RawBuilder(64)
+                .put("n", (int) (outcome.upserted().isPresent() ? 1 : outcome.matched()))
+                .put("nModified", (int) outcome.modified());
+        outcome.upserted().ifPresent(document -> result.element(document.find("_id")));
+        return result.build();
+    }
+}

@@ -1,0 +1,162 @@
+package io.ostraka.node.command.write;
+
+import io.ostraka.node.command.support.DocumentCursor;
+import io.ostraka.node.command.support.FindQueryParser;
+import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.WriteScope;
+import io.ostraka.node.member.Member;
+import io.ostraka.node.view.Selection;
+import io.ostraka.node.write.Edit;
+import io.ostraka.node.write.Editor;
+import io.ostraka.node.write.Recorded;
+import io.ostraka.query.expression.Variables;
+import io.ostraka.query.filter.Filter;
+import io.ostraka.query.pipeline.Pipeline;
+import io.ostraka.query.plan.FindQuery;
+import io.ostraka.query.update.Update;
+import io.ostraka.query.update.UpdateContext;
+import io.ostraka.query.update.UpdateParser;
+import io.ostraka.query.update.Updater;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.command.request.Bypass;
+import io.ostraka.command.request.Modification;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Compiles and runs updates and deletes. Thread-safe. */
+public final class UpdateExecutor {
+    private final Member member;
+
+    public UpdateExecutor(Member member) {
+        this.member = member;
+    }
+
+    /**
+     * Runs an update.
+     *
+     * @param supplied the document that an upsert inserts instead of the update's result
+     * @param within the shard key ranges that a multi-update is restricted to
+     */
+    public Editor.Outcome update(
+            Namespace namespace,
+            FindQuery query,
+            Modification modification,
+            Optional<RawDocument> arrayFilters,
+            Variables variables,
+            boolean multi,
+            boolean upsert,
+            Optional<RawDocument> supplied,
+            Bypass bypass,
+            Optional<WriteScope> within,
+            Recorded recorded,
+            Operation operation) {
+        Editor editor = member.editor(bypass);
+        Update update = parse(modification, arrayFilters, variables, editor);
+        if (multi && update.isReplacement()) {
+            throw FAILED_TO_PARSE.because("multi update is not supported for replacement-style update");
+        }
+        Editor.One one = one(query, modification, update, upsert, supplied, operation);
+        if (!multi) {
+            return editor.one(namespace, one.selection(), one.edit(), one.upsert(), recorded, operation);
+        }
+        Editor.Outcome outcome = editor.many(namespace, one.selection(), one.edit(), within, operation);
+        return outcome.matched() == 0 && upsert
+                ? editor.one(namespace, one.selection(), one.edit(), one.upsert(), recorded, operation)
+                : outcome;
+    }
+
+    private Editor.One one(
+            FindQuery query,
+            Modification modification,
+            Update update,
+            boolean upsert,
+            Optional<RawDocument> supplied,
+            Operation operation) {
+        Selection selection = selection(query, operation);
+        Updater updater = updater(update, query.filter(), selection);
+        return new Editor.One(
+                selection,
+                Edit.of(
+                        before -> updater.apply(before).orElse(before),
+                        update.isReplacement(),
+                        modification instanceof Modification.Operators(var operators) ? operators : RawDocument.EMPTY),
+                upsert ? Optional.of(() -> supplied.orElseGet(updater::upsert)) : Optional.empty());
+    }
+
+    /** An update of one document, for {@link Editor#together}. */
+    public Editor.One update(
+            FindQuery query,
+            Modification modification,
+            Optional<RawDocument> arrayFilters,
+            Variables variables,
+            boolean upsert,
+            Optional<RawDocument> supplied,
+            Bypass bypass,
+            Operation operation) {
+        Update update = parse(modification, arrayFilters, variables, member.editor(bypass));
+        return one(query, modification, update, upsert, supplied, operation);
+    }
+
+    /** A delete of one document, for {@link Editor#together}. */
+    public Editor.One delete(FindQuery query, Operation operation) {
+        return new Editor.One(selection(query, operation), Edit.DELETE, Optional.empty());
+    }
+
+    private Selection selection(FindQuery query, Operation operation) {
+        return Selection.of(
+                query, member.context(new DocumentCursor.Puller(operation)).with(query.collation()));
+    }
+
+    /** Returns a test of whether the update would modify a document, without writing. */
+    public Predicate<RawDocument> wouldChange(
+            FindQuery query,
+            Modification modification,
+            Optional<RawDocument> arrayFilters,
+            Variables variables,
+            Operation operation) {
+        Update update = parse(modification, arrayFilters, variables, member.editor(Bypass.NOTHING));
+        Selection selection = selection(query, operation);
+        Updater updater = updater(update, query.filter(), selection);
+        return document -> updater.apply(document).isPresent();
+    }
+
+    private Updater updater(Update update, Filter filter, Selection selection) {
+        return Updater.of(
+                update,
+                filter,
+                new UpdateContext(selection.context(), member.settings().ids()::objectId));
+    }
+
+    private static Update parse(
+            Modification modification, Optional<RawDocument> arrayFilters, Variables variables, Editor editor) {
+        return switch (modification) {
+            case Modification.Operators(var update) ->
+                UpdateParser.parse(update, FindQueryParser.documents(arrayFilters), variables);
+            case Modification.Replacement(var document) ->
+                UpdateParser.parse(editor.dated(document), FindQueryParser.documents(arrayFilters), variables);
+            case Modification.Pipeline(var stages) -> {
+                if (arrayFilters.isPresent()) {
+                    throw FAILED_TO_PARSE.because("arrayFilters may not be specified for pipeline-style updates");
+                }
+                yield new Update.Stages(Pipeline.parseUpdate(stages, variables));
+            }
+        };
+    }
+
+    /** Deletes the first matching document, or all. */
+    public Editor.Outcome delete(
+            Namespace namespace,
+            FindQuery query,
+            boolean multi,
+            Optional<WriteScope> within,
+            Recorded recorded,
+            Operation operation) {
+        Selection selection = selection(query, operation);
+        return multi
+                ? member.editor().many(namespace, selection, Edit.DELETE, within, operation)
+                : member.editor().one(namespace, selection, Edit.DELETE, Optional.empty(), recorded, operation);
+    }
+}

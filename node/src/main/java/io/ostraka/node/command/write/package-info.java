@@ -1,0 +1,4 @@
+/**
+ * Insert, update and delete commands on a member.
+ */
+package io.ostraka.node.command.write;
