@@ -1,32 +1,32 @@
 package io.ostraka.command;
 
-import io.ostraka.core.bson.RawBuilder;
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.time.Clock;
-import io.ostraka.core.time.Ids;
-import io.ostraka.wire.auth.ClusterKey;
-import io.ostraka.command.dispatch.UserDirectory;
-import io.ostraka.wire.client.ClientLimits;
-import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.command.dispatch.Admission;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandTable;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.command.dispatch.Dispatcher;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.core.operation.HybridClock;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.core.operation.Operations;
-import io.ostraka.command.dispatch.SlowOperations;
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.cursor.GetMoreCommand;
 import io.ostraka.command.cursor.KillCursorsCommand;
 import io.ostraka.command.cursor.OpenCursor;
+import io.ostraka.command.dispatch.Admission;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandTable;
+import io.ostraka.command.dispatch.Dispatcher;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.SlowOperations;
+import io.ostraka.command.dispatch.UserDirectory;
+import io.ostraka.command.session.Sessions;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Operations;
+import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Ids;
+import io.ostraka.wire.auth.ClusterKey;
+import io.ostraka.wire.client.ClientLimits;
+import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.server.ServerLimits;
 import io.ostraka.wire.server.WireServer;
-import io.ostraka.command.session.Sessions;
 import io.ostraka.wire.transport.Acceptor;
 import io.ostraka.wire.transport.FrameBounds;
 import io.ostraka.wire.transport.InMemoryNetwork;
@@ -113,7 +113,11 @@ final class EchoServer implements AutoCloseable {
                 command("bug", CommandRequirements.NOTHING, Fields::own, (_, _) -> {
                     throw new IllegalStateException("a bug");
                 }),
-                command("secret", CommandRequirements.internal(CommandRequirements.Kind.READ), Fields::own, (_, _) -> RawDocument.EMPTY),
+                command(
+                        "secret",
+                        CommandRequirements.internal(CommandRequirements.Kind.READ),
+                        Fields::own,
+                        (_, _) -> RawDocument.EMPTY),
                 command(
                         "count",
                         CommandRequirements.read("find"),
@@ -180,7 +184,10 @@ final class EchoServer implements AutoCloseable {
     }
 
     private static <R> Command<R> command(
-            String name, CommandRequirements needs, Function<Fields, R> parse, BiFunction<R, Operation, RawDocument> run) {
+            String name,
+            CommandRequirements needs,
+            Function<Fields, R> parse,
+            BiFunction<R, Operation, RawDocument> run) {
         return new Command<>() {
             @Override
             public String name() {

@@ -1,13 +1,13 @@
 package io.ostraka.router;
 
+import io.ostraka.command.admin.ProcessInfo;
+import io.ostraka.command.request.RoutingRequests.RouterPingRequest;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.router.remote.ConfigServers;
 import io.ostraka.router.remote.Shards;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.admin.ProcessInfo;
-import io.ostraka.command.request.RoutingRequests.RouterPingRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonArray;

@@ -1,8 +1,8 @@
 package io.ostraka.router;
 
-import io.ostraka.core.time.Clock;
 import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.time.Clock;
 import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonTimestamp;
 

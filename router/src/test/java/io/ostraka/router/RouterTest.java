@@ -3,14 +3,14 @@ package io.ostraka.router;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.wire.client.ClientLimits;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.HybridClock;
-import io.ostraka.core.operation.Operation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

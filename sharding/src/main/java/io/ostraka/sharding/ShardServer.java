@@ -2,6 +2,10 @@ package io.ostraka.sharding;
 
 import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 
+import io.ostraka.command.admin.RefreshCounters;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.member.Member;
@@ -32,10 +36,6 @@ import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.shard.VersionCommands;
 import io.ostraka.sharding.stats.ShardCounters;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.admin.RefreshCounters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

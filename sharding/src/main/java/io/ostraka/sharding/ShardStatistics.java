@@ -1,5 +1,6 @@
 package io.ostraka.sharding;
 
+import io.ostraka.command.admin.RefreshCounters;
 import io.ostraka.sharding.mover.Mover;
 import io.ostraka.sharding.shard.ConfigLink;
 import io.ostraka.sharding.shard.PlacementRefresher;
@@ -7,7 +8,6 @@ import io.ostraka.sharding.shard.RangeDeleter;
 import io.ostraka.sharding.shard.ShardGuard;
 import io.ostraka.sharding.shard.ShardIdentity;
 import io.ostraka.sharding.stats.ShardCounters;
-import io.ostraka.command.admin.RefreshCounters;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;

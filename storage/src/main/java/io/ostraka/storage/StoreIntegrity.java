@@ -124,7 +124,13 @@ final class StoreIntegrity {
                 .mapToLong(file -> file.toFile().length())
                 .sum();
         if (limitBytes > 0 && (bytes <= limitBytes || Files.exists(directory.resolve(FAILED)))) {
-            store.verifyChecksum();
+            try {
+                store.verifyChecksum();
+            } catch (RocksDBException e) {
+                IOException failure = damaged(directory, "contains an unreadable table file (" + e.getMessage() + ")");
+                failure.initCause(e);
+                throw failure;
+            }
             Directories.delete(directory.resolve(FAILED));
         }
     }

@@ -3,6 +3,8 @@ package io.ostraka.acceptance.moves;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.acceptance.support.InProcess;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.KeyRanges;
@@ -23,8 +25,6 @@ import io.ostraka.sharding.shard.RangeDeleter;
 import io.ostraka.sharding.stats.ShardCounters;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -3,6 +3,7 @@ package io.ostraka.acceptance.recovery;
 import static io.ostraka.acceptance.recovery.ReplicaSets.data;
 import static io.ostraka.acceptance.recovery.ReplicaSets.initiate;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
@@ -19,6 +20,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -43,6 +45,46 @@ class OverloadTest {
     void oneMember() throws Exception {
         try (Mongod mongod = new Mongod(root).start()) {
             overload(mongod.port(), mongod.client(), 24, List.of(mongod.process()));
+        }
+    }
+
+    @Test
+    void smallRequestsWithLargeResults() throws Exception {
+        try (Mongod mongod = new Mongod(root).start()) {
+            var data = data(mongod.client());
+            data.insertMany(IntStream.range(0, 100)
+                    .mapToObj(i -> new Document("_id", i))
+                    .toList());
+            Document grow =
+                    new Document("$set", new Document("s", "y".repeat(5_000_000))).append("$inc", new Document("n", 1));
+            assertThat(data.updateMany(new Document(), grow).getModifiedCount()).isEqualTo(100);
+            assertThat(data.countDocuments(new Document("n", 1))).isEqualTo(100);
+            data.drop();
+
+            data.createIndex(Document.parse("{a: 1, s: 1}"));
+            Document repeated =
+                    new Document("a", IntStream.range(0, 10_000).boxed().toList()).append("s", "x".repeat(50_000));
+            assertThatThrownBy(() -> data.insertOne(repeated))
+                    .hasMessageContaining("index keys of one document exceed");
+            assertThat(mongod.process().output()).doesNotContain("OutOfMemoryError");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void concurrentUpdatesOfManySubdocuments() throws Exception {
+        try (Mongod mongod = new Mongod(root).start();
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            var data = data(mongod.client());
+            for (int i = 0; i < 3; i++) {
+                data.insertOne(new Document("_id", i).append("a", Collections.nCopies(700_000, new Document("x", 1))));
+            }
+            Document update = Document.parse("{$inc: {'a.$[].x': 1}}");
+            for (var result : IntStream.range(0, 3)
+                    .mapToObj(i -> threads.submit(() -> data.updateOne(new Document("_id", i), update)))
+                    .toList()) {
+                assertThat(result.get().getModifiedCount()).isEqualTo(1);
+            }
         }
     }
 

@@ -2,6 +2,8 @@ package io.ostraka.acceptance.simulation;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -11,8 +13,6 @@ import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.state.MigrationDonorState;
 import io.ostraka.sharding.state.MigrationRecipientState;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

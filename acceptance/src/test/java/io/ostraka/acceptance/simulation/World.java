@@ -1,6 +1,8 @@
 package io.ostraka.acceptance.simulation;
 
 import io.ostraka.acceptance.faults.LossyNetwork;
+import io.ostraka.command.dispatch.SlowSettings;
+import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.write.OplogTrim;
 import io.ostraka.server.process.MemberProcess;
@@ -11,8 +13,6 @@ import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageResources;
 import io.ostraka.wire.client.ClientLimits;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.core.operation.HybridClock;
-import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.wire.common.ProcessHooks;
 import io.ostraka.wire.common.RecentLog;
 import io.ostraka.wire.server.ServerLimits;

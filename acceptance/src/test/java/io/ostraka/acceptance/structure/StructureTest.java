@@ -15,7 +15,17 @@ import org.junit.jupiter.api.TestFactory;
 class StructureTest {
     /** Packages whose subpackages must be free of cycles. */
     private static final String[] MODULES = {
-        "core", "query", "wire", "command", "node.command", "replication", "node", "sharding", "sharding.config", "router", "server"
+        "core",
+        "query",
+        "wire",
+        "command",
+        "node.command",
+        "replication",
+        "node",
+        "sharding",
+        "sharding.config",
+        "router",
+        "server"
     };
 
     @TestFactory

@@ -1,15 +1,15 @@
 package io.ostraka.acceptance.support;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.client.ClientLimits;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.HybridClock;
-import io.ostraka.core.operation.Operation;
 import io.ostraka.wire.transport.FrameBounds;
 import io.ostraka.wire.transport.Sockets;
 import org.bson.BsonDocument;

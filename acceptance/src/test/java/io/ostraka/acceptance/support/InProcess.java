@@ -1,5 +1,6 @@
 package io.ostraka.acceptance.support;
 
+import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.write.OplogTrim;
@@ -8,7 +9,6 @@ import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.StartParameters;
 import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageResources;
-import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.wire.common.ProcessHooks;
 import io.ostraka.wire.common.RecentLog;
 import io.ostraka.wire.transport.Network;

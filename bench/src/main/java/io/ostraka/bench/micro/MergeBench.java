@@ -2,6 +2,8 @@ package io.ostraka.bench.micro;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.query.collation.Collation;
@@ -10,8 +12,6 @@ import io.ostraka.router.gather.MergeOrder;
 import io.ostraka.router.gather.MergedCursor;
 import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.gather.Threads;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,10 @@
 package io.ostraka.bench.replication;
 
 import io.ostraka.bench.floor.Written;
+import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
@@ -21,9 +24,6 @@ import io.ostraka.server.process.StartParameters;
 import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.wire.common.ProcessHooks;
 import io.ostraka.wire.common.RecentLog;
 import io.ostraka.wire.transport.FrameBounds;

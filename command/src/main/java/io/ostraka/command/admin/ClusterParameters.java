@@ -3,8 +3,8 @@ package io.ostraka.command.admin;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.NO_SUCH_KEY;
 
-import io.ostraka.core.error.ErrorCode;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

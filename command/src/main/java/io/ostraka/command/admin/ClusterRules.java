@@ -2,9 +2,9 @@ package io.ostraka.command.admin;
 
 import static io.ostraka.core.error.ErrorCode.USER_WRITES_BLOCKED;
 
+import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.command.dispatch.QueryRules;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonArray;

@@ -1,7 +1,7 @@
 package io.ostraka.command.admin;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.command.dispatch.TypeNames;
+import io.ostraka.core.bson.RawDocument;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,22 +1,22 @@
 package io.ostraka.command.admin;
 
-import io.ostraka.wire.common.ProcessHooks;
-import io.ostraka.wire.common.RecentLog;
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.time.Clock;
-import io.ostraka.core.time.Ids;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandTable;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.OpCounters;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.core.operation.Operations;
-import io.ostraka.command.dispatch.SlowOperations;
 import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.cursor.GetMoreCommand;
 import io.ostraka.command.cursor.KillCursorsCommand;
-import io.ostraka.wire.server.WireServer;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandTable;
+import io.ostraka.command.dispatch.OpCounters;
+import io.ostraka.command.dispatch.SlowOperations;
 import io.ostraka.command.session.SessionTerminator;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Operations;
+import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Ids;
+import io.ostraka.wire.common.ProcessHooks;
+import io.ostraka.wire.common.RecentLog;
+import io.ostraka.wire.server.WireServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -86,7 +86,8 @@ public final class CommonCommands {
         all.addAll(new ParameterCommands(table).all());
         all.addAll(new SessionCommands(parts.sessions(), parts.sessionsKilled(), parts.ids()).all());
         all.add(new ProfileCommand(parts.slow(), parts.filters()));
-        all.addAll(new ServerInfoCommands(parts.process(), parts.clock(), parts.log(), parts.hooks(), parts.table()).all());
+        all.addAll(new ServerInfoCommands(parts.process(), parts.clock(), parts.log(), parts.hooks(), parts.table())
+                .all());
         return List.copyOf(all);
     }
 

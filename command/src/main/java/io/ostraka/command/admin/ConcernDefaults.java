@@ -4,8 +4,8 @@ import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.bson.RawDocument;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonDateTime;

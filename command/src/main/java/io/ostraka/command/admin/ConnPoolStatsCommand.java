@@ -1,9 +1,9 @@
 package io.ostraka.command.admin;
 
-import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.wire.client.ClusterClient;
 import java.util.Map;
 import java.util.function.Function;
 import org.bson.BsonDocument;

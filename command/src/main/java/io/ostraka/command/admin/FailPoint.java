@@ -1,9 +1,9 @@
 package io.ostraka.command.admin;
 
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Client;
-import io.ostraka.command.dispatch.Fields;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,15 +1,15 @@
 package io.ostraka.command.admin;
 
+import io.ostraka.command.cursor.CursorRegistry;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandTable;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Client;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandTable;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.RetryLabels;
-import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.wire.message.Message;
 import io.ostraka.wire.message.Reply;
 import io.ostraka.wire.server.RequestHandler;

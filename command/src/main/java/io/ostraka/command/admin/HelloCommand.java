@@ -5,15 +5,15 @@ import static io.ostraka.core.error.ErrorCode.HELLO_AWAIT_WITHOUT_TOPOLOGY_VERSI
 import static io.ostraka.core.error.ErrorCode.HELLO_TOPOLOGY_VERSION_WITHOUT_AWAIT;
 import static io.ostraka.core.error.ErrorCode.IDL_FAILED_TO_PARSE;
 
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.time.Clock;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.wire.message.Compressor;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.RequestLimits;
 import io.ostraka.command.session.Sessions;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Clock;
+import io.ostraka.wire.message.Compressor;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -109,7 +109,8 @@ final class HelloCommand implements Command<HelloCommand.Request> {
         request.await()
                 .filter(await -> topology.isOf(await.processId()))
                 .ifPresent(await -> topology.awaitOther(await.counter(), await.millis(), operation));
-        BsonDocument version = topology.version(); // Read before the role, so that a concurrent change is reported again.
+        BsonDocument version =
+                topology.version(); // Read before the role, so that a concurrent change is reported again.
         BsonDocument reply = new BsonDocument();
         if (request.helloOk()) {
             reply.append("helloOk", BsonBoolean.TRUE);

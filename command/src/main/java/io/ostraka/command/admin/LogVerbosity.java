@@ -1,9 +1,9 @@
 package io.ostraka.command.admin;
 
-import io.ostraka.wire.common.ProcessHooks;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
+import io.ostraka.wire.common.ProcessHooks;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,12 +2,12 @@ package io.ostraka.command.admin;
 
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.core.operation.Operations;
 import java.util.List;
 import java.util.function.Function;
@@ -44,11 +44,17 @@ final class OperationCommands {
     }
 
     Command<?> currentOp() {
-        return new SimpleCommand("currentOp", CommandRequirements.admin("inprog", CommandRequirements.Kind.CONTROL), (fields, _) -> inProgress(fields));
+        return new SimpleCommand(
+                "currentOp",
+                CommandRequirements.admin("inprog", CommandRequirements.Kind.CONTROL),
+                (fields, _) -> inProgress(fields));
     }
 
     Command<?> killOp() {
-        return new SimpleCommand("killOp", CommandRequirements.admin("killop", CommandRequirements.Kind.CONTROL), (fields, _) -> kill(fields));
+        return new SimpleCommand(
+                "killOp",
+                CommandRequirements.admin("killop", CommandRequirements.Kind.CONTROL),
+                (fields, _) -> kill(fields));
     }
 
     private BsonDocument inProgress(Fields fields) {

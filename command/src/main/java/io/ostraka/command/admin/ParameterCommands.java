@@ -2,11 +2,11 @@ package io.ostraka.command.admin;
 
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.BsonBoolean;
@@ -32,8 +32,13 @@ final class ParameterCommands {
     List<Command<?>> all() {
         return List.of(
                 new SimpleCommand(
-                        "getParameter", CommandRequirements.admin("getParameter", CommandRequirements.Kind.STATELESS), (fields, _) -> get(fields)),
-                new SimpleCommand("setParameter", CommandRequirements.admin("setParameter", CommandRequirements.Kind.CONTROL), (fields, _) -> set(fields)));
+                        "getParameter",
+                        CommandRequirements.admin("getParameter", CommandRequirements.Kind.STATELESS),
+                        (fields, _) -> get(fields)),
+                new SimpleCommand(
+                        "setParameter",
+                        CommandRequirements.admin("setParameter", CommandRequirements.Kind.CONTROL),
+                        (fields, _) -> set(fields)));
     }
 
     private BsonDocument get(Fields fields) {

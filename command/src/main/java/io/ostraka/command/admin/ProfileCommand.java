@@ -4,13 +4,13 @@ import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.ProfileSettings;
 import io.ostraka.command.dispatch.SlowOperations;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;

@@ -3,12 +3,12 @@ package io.ostraka.command.admin;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.QUERY_REJECTED_BY_SETTINGS;
 
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.QueryRules;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

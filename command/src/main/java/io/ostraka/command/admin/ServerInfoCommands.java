@@ -1,16 +1,16 @@
 package io.ostraka.command.admin;
 
-import io.ostraka.wire.common.ProcessHooks;
-import io.ostraka.wire.common.RecentLog;
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
-import io.ostraka.core.time.Clock;
 import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
 import io.ostraka.command.dispatch.StableApi;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Clock;
+import io.ostraka.wire.common.ProcessHooks;
+import io.ostraka.wire.common.RecentLog;
 import java.util.List;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
@@ -24,7 +24,8 @@ import org.bson.BsonString;
 /** Commands that describe the server process. */
 final class ServerInfoCommands {
     private static final CommandRequirements ANYBODY = CommandRequirements.NOTHING;
-    private static final CommandRequirements ADMIN = CommandRequirements.admin("serverStatus", CommandRequirements.Kind.STATELESS);
+    private static final CommandRequirements ADMIN =
+            CommandRequirements.admin("serverStatus", CommandRequirements.Kind.STATELESS);
 
     private final ProcessInfo process;
     private final Clock clock;
@@ -32,7 +33,8 @@ final class ServerInfoCommands {
     private final ProcessHooks hooks;
     private final Supplier<CommandTable> table;
 
-    ServerInfoCommands(ProcessInfo process, Clock clock, RecentLog log, ProcessHooks hooks, Supplier<CommandTable> table) {
+    ServerInfoCommands(
+            ProcessInfo process, Clock clock, RecentLog log, ProcessHooks hooks, Supplier<CommandTable> table) {
         this.process = process;
         this.clock = clock;
         this.log = log;
@@ -48,13 +50,28 @@ final class ServerInfoCommands {
                 new SimpleCommand("getCmdLineOpts", ADMIN, (_, _) -> commandLine()),
                 new SimpleCommand("getFreeMonitoringStatus", ADMIN, (_, _) -> text("state", "disabled")),
                 new SimpleCommand("getLog", ADMIN, (fields, _) -> recentLog(fields)),
-                new SimpleCommand("hostInfo", CommandRequirements.cluster("hostInfo", CommandRequirements.Kind.STATELESS), (_, _) -> hostInfo()),
+                new SimpleCommand(
+                        "hostInfo",
+                        CommandRequirements.cluster("hostInfo", CommandRequirements.Kind.STATELESS),
+                        (_, _) -> hostInfo()),
                 new SimpleCommand("listCommands", ANYBODY, (_, _) -> listCommands()),
-                new SimpleCommand("logRotate", CommandRequirements.admin("logRotate", CommandRequirements.Kind.CONTROL), (_, _) -> rotate()),
+                new SimpleCommand(
+                        "logRotate",
+                        CommandRequirements.admin("logRotate", CommandRequirements.Kind.CONTROL),
+                        (_, _) -> rotate()),
                 new SimpleCommand("ping", ANYBODY, (_, _) -> new BsonDocument()),
-                new SimpleCommand("rolesInfo", CommandRequirements.database("viewRole", CommandRequirements.Kind.STATELESS), (_, _) -> none("roles")),
-                new SimpleCommand("shutdown", CommandRequirements.admin("shutdown", CommandRequirements.Kind.CONTROL), (fields, _) -> shutdown(fields)),
-                new SimpleCommand("usersInfo", CommandRequirements.database("viewUser", CommandRequirements.Kind.STATELESS), (_, _) -> none("users")),
+                new SimpleCommand(
+                        "rolesInfo",
+                        CommandRequirements.database("viewRole", CommandRequirements.Kind.STATELESS),
+                        (_, _) -> none("roles")),
+                new SimpleCommand(
+                        "shutdown",
+                        CommandRequirements.admin("shutdown", CommandRequirements.Kind.CONTROL),
+                        (fields, _) -> shutdown(fields)),
+                new SimpleCommand(
+                        "usersInfo",
+                        CommandRequirements.database("viewUser", CommandRequirements.Kind.STATELESS),
+                        (_, _) -> none("users")),
                 new SimpleCommand("whatsmyuri", ANYBODY, (_, operation) -> whoAmI(operation)));
     }
 
@@ -149,7 +166,9 @@ final class ServerInfoCommands {
             commands.put(
                     command.name(),
                     new BsonDocument("aliases", aliases)
-                            .append("requiresAuth", BsonBoolean.valueOf(needs.scope() != CommandRequirements.Scope.NONE))
+                            .append(
+                                    "requiresAuth",
+                                    BsonBoolean.valueOf(needs.scope() != CommandRequirements.Scope.NONE))
                             .append("secondaryOk", BsonBoolean.valueOf(needs.kind() != CommandRequirements.Kind.WRITE))
                             .append("adminOnly", BsonBoolean.valueOf(needs.adminOnly()))
                             .append(

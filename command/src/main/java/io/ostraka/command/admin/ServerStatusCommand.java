@@ -1,13 +1,13 @@
 package io.ostraka.command.admin;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.time.Clock;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -80,8 +80,8 @@ final class ServerStatusCommand implements Command<ServerStatusCommand.Request> 
         sections.forEach((name, section) -> {
             if (!request.left().contains(name)) {
                 BsonValue numbers = section.get();
-                boolean none =
-                        numbers.isDocument() && numbers.asDocument().isEmpty(); // Some sections exist only on a primary.
+                boolean none = numbers.isDocument()
+                        && numbers.asDocument().isEmpty(); // Some sections exist only on a primary.
                 if (!none) {
                     reply.put(name, numbers);
                 }

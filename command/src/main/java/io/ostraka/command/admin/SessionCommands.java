@@ -2,14 +2,14 @@ package io.ostraka.command.admin;
 
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.session.SessionTerminator;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.time.Ids;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.command.session.SessionTerminator;
+import io.ostraka.core.time.Ids;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -45,8 +45,10 @@ final class SessionCommands {
     }
 
     List<Command<?>> all() {
-        CommandRequirements anybody = new CommandRequirements("none", CommandRequirements.Scope.NONE, false, false, CommandRequirements.Kind.CONTROL);
-        CommandRequirements killer = new CommandRequirements("killAnySession", CommandRequirements.Scope.CLUSTER, false, false, CommandRequirements.Kind.CONTROL);
+        CommandRequirements anybody = new CommandRequirements(
+                "none", CommandRequirements.Scope.NONE, false, false, CommandRequirements.Kind.CONTROL);
+        CommandRequirements killer = new CommandRequirements(
+                "killAnySession", CommandRequirements.Scope.CLUSTER, false, false, CommandRequirements.Kind.CONTROL);
         return List.of(
                 new SimpleCommand("startSession", anybody, (_, _) -> start()),
                 new SimpleCommand("refreshSessions", anybody, (fields, _) -> each(fields, ends.sessions()::used)),

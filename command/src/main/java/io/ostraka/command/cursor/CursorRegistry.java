@@ -1,6 +1,5 @@
 package io.ostraka.command.cursor;
 
-import io.ostraka.wire.server.ServerResources;
 import static io.ostraka.core.error.ErrorCode.CURSOR_IN_USE;
 import static io.ostraka.core.error.ErrorCode.CURSOR_KILLED;
 import static io.ostraka.core.error.ErrorCode.CURSOR_NOT_FOUND;
@@ -11,9 +10,10 @@ import static io.ostraka.core.error.ErrorCode.UNAUTHORIZED;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
-import io.ostraka.core.operation.Operation;
+import io.ostraka.wire.server.ServerResources;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,7 +158,8 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
     }
 
     /** Closes the cursors that have timed out. */
-    @Override public void closeIdle() {
+    @Override
+    public void closeIdle() {
         long now = clock.nanos();
         killIf(entry -> !entry.noTimeout && entry.user == null && now - entry.usedAt > idle.toNanos());
     }

@@ -1,9 +1,9 @@
 package io.ostraka.command.cursor;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import java.util.OptionalInt;
 import org.bson.BsonInt64;
@@ -32,7 +32,8 @@ public final class GetMoreCommand implements Command<GetMoreCommand.Request> {
 
     @Override
     public CommandRequirements needs() {
-        return new CommandRequirements("find", CommandRequirements.Scope.DATABASE, false, false, CommandRequirements.Kind.READ);
+        return new CommandRequirements(
+                "find", CommandRequirements.Scope.DATABASE, false, false, CommandRequirements.Kind.READ);
     }
 
     @Override

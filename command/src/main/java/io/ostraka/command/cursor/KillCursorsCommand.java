@@ -3,10 +3,10 @@ package io.ostraka.command.cursor;
 import static io.ostraka.core.error.ErrorCode.IDL_FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import java.util.List;
 import org.bson.BsonArray;
@@ -37,7 +37,8 @@ public final class KillCursorsCommand implements Command<KillCursorsCommand.Requ
 
     @Override
     public CommandRequirements needs() {
-        return new CommandRequirements("killCursors", CommandRequirements.Scope.COLLECTION, false, false, CommandRequirements.Kind.CONTROL);
+        return new CommandRequirements(
+                "killCursors", CommandRequirements.Scope.COLLECTION, false, false, CommandRequirements.Kind.CONTROL);
     }
 
     @Override

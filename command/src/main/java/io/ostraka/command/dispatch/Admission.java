@@ -1,8 +1,8 @@
 package io.ostraka.command.dispatch;
 
-import io.ostraka.core.operation.Operation;
 import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
 
+import io.ostraka.core.operation.Operation;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 

@@ -29,7 +29,8 @@ public record CommandRequirements(String action, Scope scope, boolean adminOnly,
     }
 
     /** For commands that need no privilege. */
-    public static final CommandRequirements NOTHING = new CommandRequirements("none", Scope.NONE, false, false, Kind.STATELESS);
+    public static final CommandRequirements NOTHING =
+            new CommandRequirements("none", Scope.NONE, false, false, Kind.STATELESS);
 
     public static CommandRequirements read(String action) {
         return new CommandRequirements(action, Scope.COLLECTION, false, false, Kind.READ);

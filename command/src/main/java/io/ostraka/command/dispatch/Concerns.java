@@ -1,6 +1,5 @@
 package io.ostraka.command.dispatch;
 
-import io.ostraka.core.operation.Operation;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.IDL_UNKNOWN_FIELD;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
@@ -8,6 +7,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonType;

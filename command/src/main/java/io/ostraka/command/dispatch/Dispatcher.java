@@ -1,10 +1,5 @@
 package io.ostraka.command.dispatch;
 
-import io.ostraka.core.operation.Client;
-import io.ostraka.core.operation.ClusterTimeSource;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.core.operation.Operations;
 import static io.ostraka.core.error.ErrorCode.CLUSTER_TIME_FAILS_RATE_LIMITER;
 import static io.ostraka.core.error.ErrorCode.INTERNAL_ERROR;
 import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION;
@@ -17,6 +12,11 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Client;
+import io.ostraka.core.operation.ClusterTimeSource;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Operations;
 import io.ostraka.core.time.Clock;
 import io.ostraka.wire.message.Message;
 import io.ostraka.wire.message.Reply;
@@ -296,7 +296,8 @@ public final class Dispatcher {
             return "";
         }
         RawCursor own = body.cursor();
-        boolean named = own.next() && own.typeByte() == 0x02 && command.needs().scope() == CommandRequirements.Scope.COLLECTION;
+        boolean named =
+                own.next() && own.typeByte() == 0x02 && command.needs().scope() == CommandRequirements.Scope.COLLECTION;
         return named ? database + "." + own.string() : database;
     }
 

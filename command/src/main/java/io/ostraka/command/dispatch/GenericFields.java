@@ -1,6 +1,5 @@
 package io.ostraka.command.dispatch;
 
-import io.ostraka.core.operation.Operation;
 import static io.ostraka.core.error.ErrorCode.API_VERSION_ERROR;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.IDL_FAILED_TO_PARSE;
@@ -12,6 +11,7 @@ import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.ostraka.command.dispatch;
 
 import io.ostraka.core.operation.User;
+
 /** Authorizes commands for the dispatcher. */
 @FunctionalInterface
 public interface Permissions {

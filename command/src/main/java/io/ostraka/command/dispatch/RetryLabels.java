@@ -1,8 +1,8 @@
 package io.ostraka.command.dispatch;
 
-import io.ostraka.core.operation.Operation;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
 import java.util.Set;
 
 /** The error labels that tell drivers to retry a write or transaction. */

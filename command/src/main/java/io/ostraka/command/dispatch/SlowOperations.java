@@ -1,7 +1,7 @@
 package io.ostraka.command.dispatch;
 
-import io.ostraka.core.operation.Operation;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;

@@ -74,7 +74,8 @@ public final class Usage {
             all.add(command, tookNanos);
         }
         CommandRequirements.Kind kind = command.needs().kind();
-        if (namespace.indexOf('.') <= 0 || kind != CommandRequirements.Kind.READ && kind != CommandRequirements.Kind.WRITE) {
+        if (namespace.indexOf('.') <= 0
+                || kind != CommandRequirements.Kind.READ && kind != CommandRequirements.Kind.WRITE) {
             return;
         }
         Row row = rows.get(namespace);

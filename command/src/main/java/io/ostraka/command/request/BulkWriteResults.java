@@ -1,12 +1,12 @@
 package io.ostraka.command.request;
 
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.error.CommandException;
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.core.operation.Operation;
 import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.command.request.BulkWriteRequest.Kind;
 import io.ostraka.command.request.BulkWriteRequest.Run;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

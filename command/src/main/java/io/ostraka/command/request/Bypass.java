@@ -1,7 +1,7 @@
 package io.ostraka.command.request;
 
-import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.bson.RawBuilder;
 
 /**
  * The checks that a write bypasses.

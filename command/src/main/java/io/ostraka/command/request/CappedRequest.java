@@ -2,8 +2,8 @@ package io.ostraka.command.request;
 
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
-import io.ostraka.core.error.ErrorCode;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.error.ErrorCode;
 
 /**
  * The arguments of {@code convertToCapped} and {@code cloneCollectionAsCapped}.

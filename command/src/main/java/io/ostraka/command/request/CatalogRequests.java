@@ -1,8 +1,8 @@
 package io.ostraka.command.request;
 
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.command.dispatch.Fields;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonArray;

@@ -1,10 +1,10 @@
 package io.ostraka.command.request;
 
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.placement.Namespace;
-import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
 import java.util.Optional;
 import java.util.UUID;
 import org.bson.BsonBinary;

@@ -1,8 +1,8 @@
 package io.ostraka.command.request;
 
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.command.dispatch.Fields;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -2,8 +2,8 @@ package io.ostraka.command.request;
 
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.bson.RawDocument;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.BsonValue;

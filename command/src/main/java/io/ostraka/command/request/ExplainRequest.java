@@ -2,9 +2,9 @@ package io.ostraka.command.request;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.command.dispatch.Fields;
 import java.util.List;
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package io.ostraka.command.request;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.bson.RawDocument;
 import java.util.List;
 
 /**

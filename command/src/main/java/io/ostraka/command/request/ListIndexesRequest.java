@@ -1,7 +1,7 @@
 package io.ostraka.command.request;
 
-import io.ostraka.core.error.ErrorCode;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.error.ErrorCode;
 import java.util.OptionalInt;
 
 /** {@code listIndexes}. */

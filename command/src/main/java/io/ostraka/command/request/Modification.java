@@ -4,9 +4,9 @@ import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.IDL_FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.STAGE_NOT_SINGLE_FIELD;
 
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.command.dispatch.Fields;
 
 /** How an update changes a document, undecoded. */
 public sealed interface Modification {

@@ -1,9 +1,9 @@
 package io.ostraka.command.request;
 
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.command.dispatch.Fields;
 import java.util.Optional;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;

@@ -1,9 +1,9 @@
 package io.ostraka.command.request;
 
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.command.dispatch.Fields;
 import org.jspecify.annotations.NullMarked;
 
 /** Internal commands that routers send to shards in support of writes. */

@@ -2,13 +2,13 @@ package io.ostraka.command.request;
 
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.KeyRanges;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.placement.WriteScope;
-import io.ostraka.command.dispatch.Fields;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

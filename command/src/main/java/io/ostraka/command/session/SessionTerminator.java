@@ -2,10 +2,10 @@ package io.ostraka.command.session;
 
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED;
 
+import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
-import io.ostraka.command.cursor.CursorRegistry;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -19,7 +19,8 @@ public final class SessionTerminator {
     private final Consumer<RawDocument> also;
 
     /** Creates an instance that reports each ended session to {@code also}, even an unknown one. */
-    public SessionTerminator(Sessions sessions, CursorRegistry cursors, Operations operations, Consumer<RawDocument> also) {
+    public SessionTerminator(
+            Sessions sessions, CursorRegistry cursors, Operations operations, Consumer<RawDocument> also) {
         this.sessions = sessions;
         this.cursors = cursors;
         this.operations = operations;

@@ -1,10 +1,10 @@
 package io.ostraka.command.session;
 
+import io.ostraka.command.dispatch.KnownSessions;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.time.Clock;
-import io.ostraka.command.dispatch.KnownSessions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;

@@ -3,10 +3,10 @@ package io.ostraka.command.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.command.dispatch.Fields;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;

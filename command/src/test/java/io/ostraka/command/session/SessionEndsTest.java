@@ -2,11 +2,11 @@ package io.ostraka.command.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operations;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
-import io.ostraka.core.operation.Operations;
-import io.ostraka.command.cursor.CursorRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

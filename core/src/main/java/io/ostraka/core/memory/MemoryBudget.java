@@ -34,6 +34,8 @@ public final class MemoryBudget {
         DOCUMENTS("documents", 50),
         /** Cursor batches being built, and replies received from other processes. */
         REPLIES("replies", 50),
+        /** Large documents decoded into objects while an update is evaluated. */
+        DECODED("decodedDocuments", 50),
         /** Sorts, groups and other query operators. */
         OPERATORS("operators", 60),
         /** Cursors and transactions, which hold memory between requests. */

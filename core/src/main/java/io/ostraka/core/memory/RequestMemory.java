@@ -3,6 +3,7 @@ package io.ostraka.core.memory;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.time.Clock;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -25,6 +26,7 @@ public final class RequestMemory implements AutoCloseable {
 
     private final MemoryBudget.Reservation documents;
     private final MemoryBudget.Reservation replies;
+    private final MemoryBudget budget;
     private final Clock clock;
     private volatile Runnable interruption = () -> {};
     private volatile boolean closed;
@@ -32,6 +34,7 @@ public final class RequestMemory implements AutoCloseable {
     public RequestMemory(MemoryBudget budget, Clock clock) {
         documents = budget.open(MemoryBudget.Use.DOCUMENTS);
         replies = budget.open(MemoryBudget.Use.REPLIES);
+        this.budget = budget;
         this.clock = clock;
     }
 
@@ -61,6 +64,16 @@ public final class RequestMemory implements AutoCloseable {
     public void reserveDocument(int bytes) {
         if (!reserve(documents, bytes, WAIT_TIMEOUT_NANOS)) {
             throw exhausted("read a document", bytes);
+        }
+    }
+
+    /** Waits for room for decoded values, then runs a computation that must not wait for other requests. */
+    public <T> T withDecoded(long bytes, Supplier<T> computation) {
+        try (MemoryBudget.Reservation decoded = budget.open(MemoryBudget.Use.DECODED)) {
+            if (!closed && !decoded.growTo(bytes, clock, WAIT_TIMEOUT_NANOS, interruption)) {
+                throw exhausted("build a decoded document", bytes);
+            }
+            return computation.get();
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ostraka.node.apply;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.HybridClock;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.IndexEntry;
@@ -19,7 +20,6 @@ import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Keys;
 import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
-import io.ostraka.core.operation.HybridClock;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.ostraka.node.command;
 
-import io.ostraka.node.member.Member;
 import io.ostraka.command.dispatch.Command;
+import io.ostraka.node.member.Member;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,12 +3,12 @@ package io.ostraka.node.command;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.placement.Namespace;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;

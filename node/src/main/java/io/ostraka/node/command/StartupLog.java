@@ -1,8 +1,8 @@
 package io.ostraka.node.command;
 
+import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.time.Clock;
-import io.ostraka.command.admin.ProcessInfo;
 import java.time.Instant;
 import java.util.List;
 import org.bson.BsonArray;

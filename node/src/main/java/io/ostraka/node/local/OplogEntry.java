@@ -1,11 +1,11 @@
 package io.ostraka.node.local;
 
+import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.write.CollectionWriter;
-import io.ostraka.command.cursor.BatchReply;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonBinary;

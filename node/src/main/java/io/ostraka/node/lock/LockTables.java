@@ -5,9 +5,9 @@ import static io.ostraka.core.error.ErrorCode.LOCK_TIMEOUT;
 import static io.ostraka.core.error.ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.replication.Leadership;
-import io.ostraka.core.operation.Operation;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.ostraka.node.member;
 
+import io.ostraka.command.admin.Parameters.Parameter;
 import io.ostraka.node.write.ExpirySchedule;
 import io.ostraka.query.run.QueryLimits;
-import io.ostraka.command.admin.Parameters.Parameter;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -2,14 +2,14 @@ package io.ostraka.node.member;
 
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 
+import io.ostraka.command.admin.ClusterRules;
+import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.dispatch.QueryRules;
-import io.ostraka.command.admin.ClusterRules;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;

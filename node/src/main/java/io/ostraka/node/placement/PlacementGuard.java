@@ -3,9 +3,9 @@ package io.ostraka.node.placement;
 import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.core.operation.Operation;
 import java.util.Optional;
 
 /**

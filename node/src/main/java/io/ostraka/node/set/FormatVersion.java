@@ -1,9 +1,9 @@
 package io.ostraka.node.set;
 
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.node.view.StoredFormat;
 import io.ostraka.storage.Stamp;
-import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;

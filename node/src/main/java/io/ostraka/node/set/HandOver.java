@@ -6,9 +6,9 @@ import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
-import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.replication.raft.RaftGroup;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

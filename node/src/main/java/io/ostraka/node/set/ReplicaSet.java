@@ -7,6 +7,8 @@ import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.KeyString;
+import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
@@ -24,8 +26,6 @@ import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.FolderRefused;
 import io.ostraka.storage.Stamp;
-import io.ostraka.core.operation.HybridClock;
-import io.ostraka.core.operation.Operation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;

@@ -2,8 +2,8 @@ package io.ostraka.node.view;
 
 import static io.ostraka.core.error.ErrorCode.EXCEEDED_TIME_LIMIT;
 
-import io.ostraka.node.apply.Progress;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.node.apply.Progress;
 
 /**
  * Looks at the catalog again and again until it is as an operation needs it: {@link #note} first, then look, then

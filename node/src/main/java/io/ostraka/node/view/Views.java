@@ -1,5 +1,6 @@
 package io.ostraka.node.view;
 
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.AppliedState;
 import io.ostraka.node.apply.Applier;
@@ -10,7 +11,6 @@ import io.ostraka.query.plan.PlanCache;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Overlay;
 import io.ostraka.storage.ReadView;
-import io.ostraka.core.operation.Operation;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.ostraka.node.watch;
 
-import io.ostraka.node.view.Views;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.node.view.Views;
 import java.util.concurrent.CompletableFuture;
 
 /** How a {@code getMore} waits for news: as long as its {@code maxTimeMS} says, a second otherwise. */

@@ -1,5 +1,7 @@
 package io.ostraka.node.watch;
 
+import io.ostraka.command.watch.ChangeStreamRequest;
+import io.ostraka.command.watch.ResumeToken;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -11,8 +13,6 @@ import io.ostraka.node.change.UpdatedPaths;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.CollectionWriter;
-import io.ostraka.command.watch.ChangeStreamRequest;
-import io.ostraka.command.watch.ResumeToken;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

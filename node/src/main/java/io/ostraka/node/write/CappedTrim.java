@@ -2,13 +2,13 @@ package io.ostraka.node.write;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.View;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
-import io.ostraka.core.operation.Operation;
 import java.util.Optional;
 
 /**

@@ -7,6 +7,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.OUT_CANNOT_BE_CAPPED;
 
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.CatalogChange;
@@ -17,7 +18,6 @@ import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.view.StoredFormat;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -2,6 +2,7 @@ package io.ostraka.node.write;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
@@ -11,7 +12,6 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -7,6 +7,7 @@ import static io.ostraka.core.error.ErrorCode.WOULD_CHANGE_OWNING_SHARD;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.lock.IndexKey;
 import io.ostraka.node.lock.LockSet;
@@ -14,7 +15,6 @@ import io.ostraka.node.view.PresentView;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
 import io.ostraka.replication.Fate;
-import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -67,6 +67,7 @@ final class EditGroup {
     private final Operation operation;
     private final List<Edited> edited = new ArrayList<>();
     private int matched;
+    private long outputBytes;
     private Optional<RawDocument> lastBefore = Optional.empty();
     private Optional<RawDocument> lastAfter = Optional.empty();
 
@@ -99,7 +100,11 @@ final class EditGroup {
         this.operation = operation;
     }
 
-    /** @param seen the documents as they were found */
+    /**
+     * Edits documents until their results fill a proposal.
+     *
+     * @param seen the documents as they were found; a multi-document edit removes those it has processed
+     */
     Result run(Map<RecordId, RawDocument> seen) {
         boolean proposed = false;
         try {
@@ -113,10 +118,18 @@ final class EditGroup {
                 }
             }
             View view = present.get(); // of what was written before these locks were free
+            List<RecordId> processed = new ArrayList<>(inOrder.size());
             for (Map.Entry<RecordId, RawDocument> each : inOrder.entrySet()) {
                 if (!evaluate(view, each.getKey(), each.getValue())) {
                     return Result.BLOCKED;
                 }
+                processed.add(each.getKey());
+                if (outputBytes >= WriteLimits.PROPOSAL_BYTES) {
+                    break;
+                }
+            }
+            if (many) {
+                processed.forEach(seen::remove);
             }
             ChangeList changes = changes();
             present.close();
@@ -293,6 +306,7 @@ final class EditGroup {
                     parts.indexer().keys(collection, before),
                     after.map(document -> parts.indexer().keys(collection, document))
                             .orElse(List.of())));
+            outputBytes += after.map(RawDocument::size).orElse(0);
         }
         return true;
     }

@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.DUPLICATE_KEY;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.WriteScope;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -15,7 +16,6 @@ import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.execute.Row;
-import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -242,10 +242,11 @@ public final class Editor {
                     }
                     row = execution.next();
                 }
-                EditGroup.Result result = unblocked(collection.namespace(), selection, edit, group, operation);
-                matched += result.matched();
-                modified += result.modified();
-                group.clear();
+                while (!group.isEmpty()) {
+                    EditGroup.Result result = unblocked(collection.namespace(), selection, edit, group, operation);
+                    matched += result.matched();
+                    modified += result.modified();
+                }
             }
         }
         return new Outcome(matched, modified, Optional.empty(), Optional.empty(), Optional.empty());
@@ -290,6 +291,9 @@ public final class Editor {
         LockSet locks = term.locks().begin().collection(namespace, false, operation);
         Optional<CollectionEntry> collection = parts.views().catalog().find(namespace);
         if (collection.isEmpty()) {
+            if (many) {
+                seen.clear();
+            }
             locks.close();
             return new EditGroup.Result(0, 0, false, Optional.empty(), Optional.empty());
         }

@@ -7,6 +7,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.lock.IndexKey;
@@ -14,7 +15,6 @@ import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.CatalogWatch;
 import io.ostraka.node.view.PresentView;
 import io.ostraka.query.pipeline.OutCollection;
-import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -207,10 +207,12 @@ public final class Inserter {
                     throw parts.guard().unowned(operation, collection);
                 }
                 unique.take(id, ready.keys, List.of());
+                // Building the recorded reply can fail, so it precedes the change.
+                recorded.did(ready.index, new Editor.Outcome(ready.document));
                 recorded.under(ready.index, changes);
                 changes.insert(collection, id, ready.document, ready.keys, true);
                 bytes += ready.document.size();
-                recorded.did(ready.index, new Editor.Outcome(ready.document));
+
                 ready.shardKey.ifPresent(key -> parts.guard().wrote(collection, key, ready.document.size()));
                 last = Optional.of(ready.document);
                 return true;

@@ -2,9 +2,9 @@ package io.ostraka.node.write;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.query.pipeline.OutCollection;
-import io.ostraka.core.operation.Operation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,11 +1,11 @@
 package io.ostraka.node.write;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.node.lock.LockRecord;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.view.View;
-import io.ostraka.core.operation.Operation;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -3,13 +3,13 @@ package io.ostraka.node.write;
 import static io.ostraka.core.error.ErrorCode.EXCEEDED_TIME_LIMIT;
 import static io.ostraka.core.error.ErrorCode.SNAPSHOT_TOO_OLD;
 
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.view.LaidChanges;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.storage.Overlay;
-import io.ostraka.core.operation.Operation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -4,11 +4,11 @@ import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NO_SUCH_TRANSACTION;
 import static io.ostraka.core.error.ErrorCode.WRITE_CONFLICT;
 
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.lock.LockRecord;
 import io.ostraka.node.view.View;
-import io.ostraka.core.operation.Operation;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;

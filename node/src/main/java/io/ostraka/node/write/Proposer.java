@@ -4,14 +4,14 @@ import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHAN
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.node.change.Proposal;
 import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.replication.Fate;
 import io.ostraka.replication.ReplicaGroup;
 import io.ostraka.storage.DiskReserve;
-import io.ostraka.core.operation.HybridClock;
-import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -12,10 +12,16 @@ import java.util.function.IntUnaryOperator;
  * @param session held by the caller
  * @param numbers the statement's number by its place among what the writer was given
  * @param answer what is recorded of an outcome
+ * @param mayFail whether building the answer can fail, in which case it is built before the write even without a session
  */
-public record Recorded(HeldSession session, IntUnaryOperator numbers, Function<Editor.Outcome, RawDocument> answer) {
+public record Recorded(
+        HeldSession session, IntUnaryOperator numbers, Function<Editor.Outcome, RawDocument> answer, boolean mayFail) {
     /** Of a write that is no retryable one. */
     public static final Recorded NOT = new Recorded(HeldSession.NONE, place -> place, _ -> RawDocument.EMPTY);
+
+    public Recorded(HeldSession session, IntUnaryOperator numbers, Function<Editor.Outcome, RawDocument> answer) {
+        this(session, numbers, answer, false);
+    }
 
     /** One statement alone. */
     public static Recorded one(HeldSession session, int number, Function<Editor.Outcome, RawDocument> answer) {
@@ -46,6 +52,8 @@ public record Recorded(HeldSession session, IntUnaryOperator numbers, Function<E
     void did(int place, Editor.Outcome outcome) {
         if (session.isNumbered()) {
             session.did(numbers.applyAsInt(place), answer.apply(outcome));
+        } else if (mayFail) {
+            RawDocument unused = answer.apply(outcome);
         }
     }
 

@@ -2,10 +2,10 @@ package io.ostraka.node.write;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.storage.Rows;
-import io.ostraka.core.operation.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,7 @@ import static io.ostraka.core.error.ErrorCode.TRANSACTION_TOO_OLD;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -16,7 +17,6 @@ import io.ostraka.node.view.CatalogWatch;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.PresentView;
 import io.ostraka.node.view.View;
-import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -5,9 +5,9 @@ import static io.ostraka.core.error.ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.TRANSACTION_COMMITTED;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.replication.Fate;
-import io.ostraka.core.operation.Operation;
 import java.util.Optional;
 import org.bson.BsonTimestamp;
 

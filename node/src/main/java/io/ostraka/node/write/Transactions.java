@@ -14,11 +14,11 @@ import static io.ostraka.core.error.ErrorCode.WRITE_CONFLICT;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.View;
 import io.ostraka.storage.Overlay;
-import io.ostraka.core.operation.Operation;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,8 @@ package io.ostraka.node.write;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.LOCK_TIMEOUT;
 
-import io.ostraka.replication.Leadership;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.replication.Leadership;
 import java.util.concurrent.CompletableFuture;
 
 /**

@@ -1,6 +1,8 @@
 package io.ostraka.node.write;
 
+import io.ostraka.command.request.CollectionUuid;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
@@ -8,8 +10,6 @@ import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.Views;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.CollectionUuid;
 import java.util.Optional;
 import java.util.UUID;
 

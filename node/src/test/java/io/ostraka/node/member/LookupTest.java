@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.plan.FindQuery;
-import io.ostraka.core.operation.Operation;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -4,12 +4,12 @@ import static io.ostraka.core.error.ErrorCode.INTERRUPTED;
 import static io.ostraka.node.member.TestMember.USERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.OplogTrim;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;

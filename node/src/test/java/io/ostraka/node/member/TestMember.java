@@ -1,6 +1,8 @@
 package io.ostraka.node.member;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
@@ -11,8 +13,6 @@ import io.ostraka.replication.ReplicationLimits;
 import io.ostraka.storage.Stamp;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;

@@ -6,10 +6,13 @@ import static io.ostraka.core.error.ErrorCode.INDEX_FIELD_AMBIGUOUS;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.key.HashedValue;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.KeyStringBuilder;
+import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.DocumentTest;
@@ -36,6 +39,9 @@ public final class IndexKeys {
      *     of a wildcard
      */
     public record Keys(Collection<KeyString> keys, long multikey) {}
+
+    /** A compound multikey index repeats its other fields for every array element, so keys can far outgrow their document. */
+    private static final long MAX_KEY_BYTES = Math.max(64 << 20, MemoryBudget.HEAP.capacity() / RequestMemory.COPIES);
 
     private final List<IndexField> fields;
     /** Of each field that is derived, what makes its parts of keys; null of others. */
@@ -146,6 +152,7 @@ public final class IndexKeys {
         private boolean derives;
         private boolean found;
         private long multikey;
+        private long keyBytes;
 
         private void derive(int field, DerivedKeys.Parts of) {
             parts[field] = of;
@@ -249,7 +256,14 @@ public final class IndexKeys {
             }
             if (present) {
                 KeyString key = builder.build();
-                keys.putIfAbsent(key, key);
+                if (keys.putIfAbsent(key, key) == null) {
+                    keyBytes += key.bytes().length;
+                }
+                if (keyBytes > MAX_KEY_BYTES) {
+                    throw ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
+                            "The index keys of one document exceed %d bytes. Index fewer array elements or shorter values.",
+                            MAX_KEY_BYTES);
+                }
             }
         }
     }

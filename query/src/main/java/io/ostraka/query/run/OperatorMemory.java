@@ -55,7 +55,7 @@ public final class OperatorMemory implements AutoCloseable {
     public void hold(long bytes) {
         if (!tryHold(bytes)) {
             throw EXCEEDED_MEMORY_LIMIT.because(
-                    "%s needs %d bytes that cannot spill to disk, but the %d bytes that all queries share do not suffice."
+                    "%s needs %d bytes that cannot spill to disk, but the memory budget of %d bytes for all queries is exhausted."
                             + " Retry with fewer concurrent queries, or increase the server's heap.",
                     operator, bytes, context.limits().budget().limit(MemoryBudget.Use.OPERATORS));
         }

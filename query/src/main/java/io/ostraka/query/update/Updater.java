@@ -12,6 +12,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.Filter;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.bson.BsonDocument;
 import org.bson.BsonObjectId;
 import org.bson.BsonValue;
@@ -38,6 +40,9 @@ import org.bson.BsonValue;
 public final class Updater {
     /** Bytes of a stored document. */
     public static final int DOCUMENT_BYTES_MAX = 16 << 20;
+
+    /** Estimated heap use of one decoded value, with its name, map entry and resolved update path. */
+    private static final long DECODED_VALUE_BYTES = 250;
 
     private final Update update;
     private final Filter query;
@@ -62,6 +67,29 @@ public final class Updater {
 
     /** The document after the update, or nothing if it stays as it is, byte by byte. */
     public Optional<RawDocument> apply(RawDocument document) {
+        if (document.size() <= RequestMemory.EXEMPT_BYTES || update.isReplacement()) {
+            return evaluate(document);
+        }
+        Predicate<RawCursor> decodes = _ -> true;
+        if (update instanceof Update.Operators operators) {
+            Set<String> names = touched(operators);
+            decodes = field -> names.contains(field.name());
+        }
+        return RequestMemory.current()
+                .withDecoded(DECODED_VALUE_BYTES * countValues(document, decodes), () -> evaluate(document));
+    }
+
+    private static long countValues(RawDocument document, Predicate<RawCursor> included) {
+        long count = 0;
+        for (RawCursor field = document.cursor(); field.next(); ) {
+            if (included.test(field)) {
+                count += field.isDocument() || field.isArray() ? 1 + countValues(field.document(), _ -> true) : 1;
+            }
+        }
+        return count;
+    }
+
+    private Optional<RawDocument> evaluate(RawDocument document) {
         RawDocument after = switch (update) {
             case Update.Replacement(var replacement) -> replace(document, replacement);
             case Update.Operators operators -> change(document, operators, false);

@@ -1,12 +1,12 @@
 package io.ostraka.router.cluster;
 
+import io.ostraka.command.admin.ProcessInfo;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements.Kind;
 import io.ostraka.router.cluster.Passed.About;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.RulesOfCluster;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements.Kind;
-import io.ostraka.command.admin.ProcessInfo;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,12 +1,12 @@
 package io.ostraka.router.cluster;
 
+import io.ostraka.command.admin.ConcernDefaults;
+import io.ostraka.command.dispatch.DefaultConcerns;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.core.operation.Deadline;
-import io.ostraka.command.dispatch.DefaultConcerns;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.command.admin.ConcernDefaults;
+import io.ostraka.router.gather.ClusterServices;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.bson.BsonDocument;

@@ -1,19 +1,19 @@
 package io.ostraka.router.cluster;
 
+import io.ostraka.command.admin.SimpleCommand;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.FeatureCompatibilityRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.ShardAnswer;
 import io.ostraka.router.gather.ShardRequest;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.admin.SimpleCommand;
-import io.ostraka.command.request.FeatureCompatibilityRequest;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.BsonBoolean;
@@ -51,12 +51,16 @@ final class OnAllPrimaries {
                         FeatureCompatibilityRequest.NAME,
                         CommandRequirements.admin(FeatureCompatibilityRequest.NAME, CommandRequirements.Kind.CONTROL),
                         this::upgradeFormat),
-                new SimpleCommand("fsync", CommandRequirements.admin("fsync", CommandRequirements.Kind.CONTROL), this::fsync),
+                new SimpleCommand(
+                        "fsync", CommandRequirements.admin("fsync", CommandRequirements.Kind.CONTROL), this::fsync),
                 new SimpleCommand(
                         "fsyncUnlock",
                         CommandRequirements.admin("fsyncUnlock", CommandRequirements.Kind.CONTROL),
                         (_, operation) -> new BsonDocument("all", everywhere(UNLOCK, false, operation))),
-                new SimpleCommand("appendOplogNote", CommandRequirements.admin("appendOplogNote", CommandRequirements.Kind.WRITE), this::note));
+                new SimpleCommand(
+                        "appendOplogNote",
+                        CommandRequirements.admin("appendOplogNote", CommandRequirements.Kind.WRITE),
+                        this::note));
     }
 
     /** The config servers come last, so their format version implies that every shard supports it. */

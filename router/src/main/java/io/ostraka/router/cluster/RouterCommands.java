@@ -4,9 +4,18 @@ import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
+import io.ostraka.command.admin.ClusterRules;
+import io.ostraka.command.admin.ConnPoolStatsCommand;
+import io.ostraka.command.admin.DropConnectionsCommand;
+import io.ostraka.command.admin.ProcessInfo;
+import io.ostraka.command.admin.SimpleCommand;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
@@ -19,15 +28,6 @@ import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.DatabasePlacement;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.admin.ClusterRules;
-import io.ostraka.command.admin.ConnPoolStatsCommand;
-import io.ostraka.command.admin.DropConnectionsCommand;
-import io.ostraka.command.admin.ProcessInfo;
-import io.ostraka.command.admin.SimpleCommand;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,8 +93,13 @@ final class RouterCommands {
                         CommandRequirements.admin("getDefaultRWConcern", CommandRequirements.Kind.STATELESS),
                         this::showConcerns),
                 new SimpleCommand(
-                        "setDefaultRWConcern", CommandRequirements.admin("setDefaultRWConcern", CommandRequirements.Kind.WRITE), this::setConcerns),
-                new SimpleCommand("setQuerySettings", CommandRequirements.admin("setQuerySettings", CommandRequirements.Kind.WRITE), this::changeSettings),
+                        "setDefaultRWConcern",
+                        CommandRequirements.admin("setDefaultRWConcern", CommandRequirements.Kind.WRITE),
+                        this::setConcerns),
+                new SimpleCommand(
+                        "setQuerySettings",
+                        CommandRequirements.admin("setQuerySettings", CommandRequirements.Kind.WRITE),
+                        this::changeSettings),
                 new SimpleCommand(
                         "setClusterParameter",
                         CommandRequirements.admin("setClusterParameter", CommandRequirements.Kind.WRITE),
@@ -111,13 +116,19 @@ final class RouterCommands {
                         "removeQuerySettings",
                         CommandRequirements.admin("removeQuerySettings", CommandRequirements.Kind.WRITE),
                         this::changeSettings),
-                new SimpleCommand("getShardVersion", CommandRequirements.admin("getShardVersion", CommandRequirements.Kind.READ), this::version),
+                new SimpleCommand(
+                        "getShardVersion",
+                        CommandRequirements.admin("getShardVersion", CommandRequirements.Kind.READ),
+                        this::version),
                 new SimpleCommand(
                         "getDatabaseVersion",
                         CommandRequirements.admin("getDatabaseVersion", CommandRequirements.Kind.READ),
                         (fields, operation) -> databaseVersion(fields.ownString(), "dbVersion", operation)),
                 new SimpleCommand("isdbgrid", CommandRequirements.NOTHING, (_, _) -> isRouter()),
-                new SimpleCommand("netstat", CommandRequirements.admin("netstat", CommandRequirements.Kind.STATELESS), (_, _) -> state()));
+                new SimpleCommand(
+                        "netstat",
+                        CommandRequirements.admin("netstat", CommandRequirements.Kind.STATELESS),
+                        (_, _) -> state()));
     }
 
     private BsonDocument showConcerns(Fields fields, Operation operation) {

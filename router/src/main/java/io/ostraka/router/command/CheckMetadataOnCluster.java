@@ -2,17 +2,17 @@ package io.ostraka.router.command;
 
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
+import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.CatalogRequests.CheckMetadataRequest;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.StreamCursor;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.cursor.BatchReply;
-import io.ostraka.command.request.CatalogRequests.CheckMetadataRequest;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;

@@ -4,20 +4,9 @@ import static io.ostraka.core.error.ErrorCode.COMMAND_FAILED;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.error.CommandException;
-import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.placement.Namespace;
-import io.ostraka.core.placement.ShardId;
-import io.ostraka.router.gather.ClusterServices;
-import io.ostraka.router.gather.Forward;
-import io.ostraka.router.gather.ShardRequest;
-import io.ostraka.router.routing.DatabasePlacement;
-import io.ostraka.router.routing.Routing;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.CappedRequest;
 import io.ostraka.command.request.CatalogRequests.ClusterDropCollectionRequest;
 import io.ostraka.command.request.CatalogRequests.ClusterDropDatabaseRequest;
@@ -25,6 +14,17 @@ import io.ostraka.command.request.CatalogRequests.ClusterRenameRequest;
 import io.ostraka.command.request.CollectionUuid;
 import io.ostraka.command.request.CreateRequest;
 import io.ostraka.command.request.RenameRequest;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.router.gather.ClusterServices;
+import io.ostraka.router.gather.Forward;
+import io.ostraka.router.gather.ShardRequest;
+import io.ostraka.router.routing.DatabasePlacement;
+import io.ostraka.router.routing.Routing;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -38,7 +38,11 @@ import org.bson.BsonString;
  */
 final class CollectionCommands {
     /** A command from its grammar and its rule. */
-    record Of<R>(String name, CommandRequirements needs, Function<Fields, R> grammar, BiFunction<R, Operation, RawDocument> rule)
+    record Of<R>(
+            String name,
+            CommandRequirements needs,
+            Function<Fields, R> grammar,
+            BiFunction<R, Operation, RawDocument> rule)
             implements Command<R> {
         @Override
         public R parse(Fields fields) {
@@ -67,7 +71,11 @@ final class CollectionCommands {
                         CommandRequirements.write("convertToCapped"),
                         CappedRequest::parseConversion,
                         this::capped),
-                new Of<>("cloneCollectionAsCapped", CommandRequirements.write("insert"), CappedRequest::parseClone, this::capped),
+                new Of<>(
+                        "cloneCollectionAsCapped",
+                        CommandRequirements.write("insert"),
+                        CappedRequest::parseClone,
+                        this::capped),
                 new Of<>("drop", CommandRequirements.write("dropCollection"), CollectionCommands::named, this::drop),
                 new Of<>(
                         "dropDatabase",

@@ -2,14 +2,14 @@ package io.ostraka.router.command;
 
 import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 
+import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.MergedCursor;
 import io.ostraka.router.gather.ShardCursor;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.cursor.BatchReply;
 import java.util.List;
 import java.util.Map;
 

@@ -1,19 +1,19 @@
 package io.ostraka.router.command;
 
+import io.ostraka.command.admin.CurrentOperations;
+import io.ostraka.command.admin.ProcessInfo;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.request.FileMd5Request;
+import io.ostraka.command.session.Sessions;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Operations;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.FileMd5;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.RulesOfCluster;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.core.operation.Operations;
-import io.ostraka.command.admin.CurrentOperations;
-import io.ostraka.command.admin.ProcessInfo;
-import io.ostraka.command.request.FileMd5Request;
-import io.ostraka.command.session.Sessions;
 import java.util.ArrayList;
 import java.util.List;
 

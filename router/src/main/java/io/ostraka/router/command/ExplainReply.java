@@ -1,14 +1,14 @@
 package io.ostraka.router.command;
 
+import io.ostraka.command.admin.ProcessInfo;
+import io.ostraka.command.request.ExplainRequest;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.pipeline.Stage;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.target.Target;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.admin.ProcessInfo;
-import io.ostraka.command.request.ExplainRequest;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;

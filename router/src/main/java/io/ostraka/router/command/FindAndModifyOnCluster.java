@@ -2,9 +2,14 @@ package io.ostraka.router.command;
 
 import static io.ostraka.core.error.ErrorCode.WRITE_CONFLICT;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.FindAndModifyRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
@@ -20,11 +25,6 @@ import io.ostraka.router.target.Targeter;
 import io.ostraka.router.write.Picker;
 import io.ostraka.router.write.UpsertDocuments;
 import io.ostraka.router.write.WriteTargets;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.FindAndModifyRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -4,8 +4,19 @@ import static io.ostraka.core.error.ErrorCode.CANNOT_CREATE_INDEX;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION;
 
+import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.CatalogRequests.ChangeCollectionRequest;
+import io.ostraka.command.request.CollModRequest;
+import io.ostraka.command.request.CreateIndexesRequest;
+import io.ostraka.command.request.DropIndexesRequest;
+import io.ostraka.command.request.ListIndexesRequest;
+import io.ostraka.command.request.PlanCacheRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
@@ -19,17 +30,6 @@ import io.ostraka.router.gather.MergedCursor;
 import io.ostraka.router.gather.OpenOnShards;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.cursor.BatchReply;
-import io.ostraka.command.request.CatalogRequests.ChangeCollectionRequest;
-import io.ostraka.command.request.CollModRequest;
-import io.ostraka.command.request.CreateIndexesRequest;
-import io.ostraka.command.request.DropIndexesRequest;
-import io.ostraka.command.request.ListIndexesRequest;
-import io.ostraka.command.request.PlanCacheRequest;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -59,9 +59,13 @@ final class IndexCommands {
 
     List<Command<?>> all() {
         return List.of(
-                new CollectionCommands.Of<>("collMod", CommandRequirements.write("collMod"), CollModRequest::parse, this::modify),
                 new CollectionCommands.Of<>(
-                        "createIndexes", CommandRequirements.write("createIndex"), CreateIndexesRequest::parse, this::create),
+                        "collMod", CommandRequirements.write("collMod"), CollModRequest::parse, this::modify),
+                new CollectionCommands.Of<>(
+                        "createIndexes",
+                        CommandRequirements.write("createIndex"),
+                        CreateIndexesRequest::parse,
+                        this::create),
                 new CollectionCommands.Of<>(
                         "dropIndexes", CommandRequirements.write("dropIndex"), DropIndexesRequest::parse, this::drop),
                 plans("planCacheClear"),
@@ -74,16 +78,20 @@ final class IndexCommands {
 
     /** A command about plans, which every shard that has the collection is sent. */
     private Command<?> plans(String name) {
-        return new CollectionCommands.Of<>(name, CommandRequirements.read(name), PlanCacheRequest::parse, (request, operation) -> {
-            Namespace namespace = new Namespace(request.database(), request.collection());
-            return services.retry()
-                    .run(
-                            namespace,
-                            operation,
-                            routing -> routing.isNowhere()
-                                    ? RawDocument.EMPTY
-                                    : everywhere(routing, Forward.of(operation).build(), operation));
-        });
+        return new CollectionCommands.Of<>(
+                name, CommandRequirements.read(name), PlanCacheRequest::parse, (request, operation) -> {
+                    Namespace namespace = new Namespace(request.database(), request.collection());
+                    return services.retry()
+                            .run(
+                                    namespace,
+                                    operation,
+                                    routing -> routing.isNowhere()
+                                            ? RawDocument.EMPTY
+                                            : everywhere(
+                                                    routing,
+                                                    Forward.of(operation).build(),
+                                                    operation));
+                });
     }
 
     RawDocument create(CreateIndexesRequest request, Operation operation) {

@@ -1,7 +1,13 @@
 package io.ostraka.router.command;
 
+import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.request.ListCollectionsRequest;
+import io.ostraka.command.request.ListDatabasesRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
@@ -13,12 +19,6 @@ import io.ostraka.router.gather.OpenOnShards;
 import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.DatabaseContents;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.cursor.BatchReply;
-import io.ostraka.command.request.ListCollectionsRequest;
-import io.ostraka.command.request.ListDatabasesRequest;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;

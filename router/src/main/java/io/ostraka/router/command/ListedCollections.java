@@ -2,11 +2,11 @@ package io.ostraka.router.command;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.OpenOnShards;
 import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.routing.DatabaseContents;
-import io.ostraka.core.operation.Operation;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

@@ -2,18 +2,18 @@ package io.ostraka.router.command;
 
 import static io.ostraka.core.error.ErrorCode.OUT_CANNOT_BE_CAPPED;
 
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.CreateIndexesRequest;
+import io.ostraka.command.request.CreateRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.CreateIndexesRequest;
-import io.ostraka.command.request.CreateRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

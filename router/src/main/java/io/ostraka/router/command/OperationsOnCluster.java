@@ -3,20 +3,20 @@ package io.ostraka.router.command;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
+import io.ostraka.command.admin.SimpleCommand;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Operations;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.router.gather.ClusterServices;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.core.operation.Operations;
-import io.ostraka.command.admin.SimpleCommand;
 import java.util.List;
 import java.util.Map;
 import org.bson.BsonArray;
@@ -47,8 +47,12 @@ final class OperationsOnCluster {
 
     List<Command<?>> all() {
         return List.of(
-                new SimpleCommand("currentOp", CommandRequirements.admin("inprog", CommandRequirements.Kind.CONTROL), this::inProgress),
-                new SimpleCommand("killOp", CommandRequirements.admin("killop", CommandRequirements.Kind.CONTROL), this::kill));
+                new SimpleCommand(
+                        "currentOp",
+                        CommandRequirements.admin("inprog", CommandRequirements.Kind.CONTROL),
+                        this::inProgress),
+                new SimpleCommand(
+                        "killOp", CommandRequirements.admin("killop", CommandRequirements.Kind.CONTROL), this::kill));
     }
 
     private BsonDocument inProgress(Fields fields, Operation operation) {

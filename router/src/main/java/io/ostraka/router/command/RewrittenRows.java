@@ -1,6 +1,8 @@
 package io.ostraka.router.command;
 
+import io.ostraka.command.request.UpdateRequest;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.DocumentTest;
@@ -10,8 +12,6 @@ import io.ostraka.query.run.RunContext;
 import io.ostraka.query.update.Updater;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.write.UpsertDocuments;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.UpdateRequest;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,13 +2,13 @@ package io.ostraka.router.command;
 
 import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION;
 
-import io.ostraka.core.bson.RawBuilder;
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.placement.ShardId;
-import io.ostraka.router.gather.RoutedTransactions;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandDecorator;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.router.gather.RoutedTransactions;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,7 +1,11 @@
 package io.ostraka.router.command;
 
+import io.ostraka.command.admin.QuerySettings;
+import io.ostraka.command.dispatch.QueryRules;
+import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
@@ -9,10 +13,6 @@ import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.pipeline.Stage;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.dispatch.QueryRules;
-import io.ostraka.command.admin.QuerySettings;
-import io.ostraka.command.request.AggregateRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

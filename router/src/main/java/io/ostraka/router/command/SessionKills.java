@@ -2,11 +2,11 @@ package io.ostraka.router.command;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.ShardAnswer;
 import io.ostraka.router.gather.ShardRequest;
-import io.ostraka.core.operation.Operation;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -2,8 +2,13 @@ package io.ostraka.router.command;
 
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.ValidateMetadataRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.value.Values;
@@ -11,11 +16,6 @@ import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.ValidateMetadataRequest;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -80,7 +80,8 @@ final class StatsCommands {
                         CommandRequirements.database("validate", CommandRequirements.Kind.READ),
                         ValidateMetadataRequest::parse,
                         (_, operation) -> metadata(operation)),
-                new CollectionCommands.Of<>("validate", CommandRequirements.read("validate"), StatsCommands::named, this::validate));
+                new CollectionCommands.Of<>(
+                        "validate", CommandRequirements.read("validate"), StatsCommands::named, this::validate));
     }
 
     /** What any shard says; of a collection on several of them they say the same. */

@@ -3,20 +3,20 @@ package io.ostraka.router.command;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NO_SUCH_TRANSACTION;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.RoutedTransactions;
 import io.ostraka.router.gather.TransactionCounters;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,7 +52,8 @@ public final class TransactionsOnCluster {
 
         @Override
         public CommandRequirements needs() {
-            return new CommandRequirements("none", CommandRequirements.Scope.NONE, true, false, CommandRequirements.Kind.CONTROL);
+            return new CommandRequirements(
+                    "none", CommandRequirements.Scope.NONE, true, false, CommandRequirements.Kind.CONTROL);
         }
 
         @Override

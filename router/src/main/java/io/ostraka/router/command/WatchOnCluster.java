@@ -1,8 +1,14 @@
 package io.ostraka.router.command;
 
+import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.cursor.OpenCursor;
+import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.watch.ChangeStreamRequest;
+import io.ostraka.command.watch.ResumeToken;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
@@ -11,12 +17,6 @@ import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.watch.OpenStreams;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.cursor.BatchReply;
-import io.ostraka.command.cursor.OpenCursor;
-import io.ostraka.command.request.AggregateRequest;
-import io.ostraka.command.watch.ChangeStreamRequest;
-import io.ostraka.command.watch.ResumeToken;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;

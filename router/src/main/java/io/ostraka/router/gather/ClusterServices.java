@@ -1,7 +1,11 @@
 package io.ostraka.router.gather;
 
+import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.ClusterTimeSource;
+import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
@@ -11,10 +15,6 @@ import io.ostraka.query.run.SpillSpace;
 import io.ostraka.router.remote.ConfigServers;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.router.routing.RoutingCache;
-import io.ostraka.core.operation.ClusterTimeSource;
-import io.ostraka.core.operation.HybridClock;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.cursor.CursorRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;

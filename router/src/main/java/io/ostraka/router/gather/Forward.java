@@ -1,11 +1,11 @@
 package io.ostraka.router.gather;
 
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.command.dispatch.QueryRules;
 import java.util.Set;
 
 /** A client's command made ready for a shard: its own bytes, without what concerns the client's connection. */

@@ -2,8 +2,8 @@ package io.ostraka.router.gather;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.wire.client.ClusterClient;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.bson.BsonDocument;

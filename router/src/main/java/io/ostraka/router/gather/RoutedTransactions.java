@@ -4,13 +4,13 @@ import static io.ostraka.core.error.ErrorCode.NO_SUCH_TRANSACTION;
 import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION;
 import static io.ostraka.core.error.ErrorCode.TRANSACTION_TOO_OLD;
 
+import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.command.dispatch.RetryLabels;
+import io.ostraka.core.placement.ShardId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.ostraka.router.gather;
 
+import io.ostraka.command.admin.ClusterRules;
+import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.command.dispatch.QueryRules;
-import io.ostraka.command.admin.ClusterRules;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -2,10 +2,10 @@ package io.ostraka.router.gather;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.routing.RoutingCache;
-import io.ostraka.core.operation.Operation;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 

@@ -1,10 +1,10 @@
 package io.ostraka.router.gather;
 
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.query.run.DocumentStream;
-import io.ostraka.core.operation.Operation;
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.OpenCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.query.run.DocumentStream;
 import java.util.function.Function;
 
 /**

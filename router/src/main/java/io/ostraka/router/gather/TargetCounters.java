@@ -1,9 +1,9 @@
 package io.ostraka.router.gather;
 
 import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.core.operation.Operation;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.ostraka.router.remote;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.replicaset.ConfigRequests;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.Map;

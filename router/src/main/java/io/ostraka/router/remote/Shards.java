@@ -2,11 +2,11 @@ package io.ostraka.router.remote;
 
 import static io.ostraka.core.error.ErrorCode.SHARD_NOT_FOUND;
 
+import io.ostraka.command.request.RoutingRequests.GetShardsRequest;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.core.operation.Operation;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
-import io.ostraka.command.request.RoutingRequests.GetShardsRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,6 +1,11 @@
 package io.ostraka.router.routing;
 
+import io.ostraka.command.admin.RefreshCounters;
+import io.ostraka.command.request.RoutingRequests.CreateDatabaseRequest;
+import io.ostraka.command.request.RoutingRequests.GetDatabaseRequest;
+import io.ostraka.command.request.RoutingRequests.GetRoutingRequest;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.ChunkCodec;
 import io.ostraka.core.placement.Generation;
@@ -10,11 +15,6 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
 import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.router.remote.ConfigServers;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.admin.RefreshCounters;
-import io.ostraka.command.request.RoutingRequests.CreateDatabaseRequest;
-import io.ostraka.command.request.RoutingRequests.GetDatabaseRequest;
-import io.ostraka.command.request.RoutingRequests.GetRoutingRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -2,15 +2,15 @@ package io.ostraka.router.watch;
 
 import static io.ostraka.core.error.ErrorCode.CHANGE_STREAM_HISTORY_LOST;
 
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.error.CommandException;
-import io.ostraka.core.placement.ShardId;
-import io.ostraka.router.remote.Shards;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.command.watch.ResumeToken;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.router.remote.Shards;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,19 +2,19 @@ package io.ostraka.router.watch;
 
 import static io.ostraka.core.error.ErrorCode.INVALID_RESUME_TOKEN;
 
+import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.request.RoutingRequests.GetShardsRequest;
+import io.ostraka.command.watch.ChangeStreamRequest;
+import io.ostraka.command.watch.ResumeToken;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.OpenOnShards;
 import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.remote.Shards;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.AggregateRequest;
-import io.ostraka.command.request.RoutingRequests.GetShardsRequest;
-import io.ostraka.command.watch.ChangeStreamRequest;
-import io.ostraka.command.watch.ResumeToken;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

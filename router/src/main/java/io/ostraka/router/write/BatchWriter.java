@@ -2,9 +2,12 @@ package io.ostraka.router.write;
 
 import static io.ostraka.core.error.ErrorCode.WRITE_CONFLICT;
 
+import io.ostraka.command.dispatch.RetryLabels;
+import io.ostraka.command.request.CollectionUuid;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
@@ -13,9 +16,6 @@ import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.gather.StaleRetry;
 import io.ostraka.router.gather.TargetCounters;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.dispatch.RetryLabels;
-import io.ostraka.command.request.CollectionUuid;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

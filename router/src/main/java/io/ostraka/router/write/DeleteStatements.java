@@ -1,10 +1,10 @@
 package io.ostraka.router.write;
 
-import io.ostraka.router.gather.ClusterServices;
-import io.ostraka.router.routing.Routing;
-import io.ostraka.core.operation.Operation;
 import io.ostraka.command.request.DeleteRequest;
 import io.ostraka.command.request.DeleteRequest.Statement;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.router.gather.ClusterServices;
+import io.ostraka.router.routing.Routing;
 import java.util.List;
 import java.util.Optional;
 

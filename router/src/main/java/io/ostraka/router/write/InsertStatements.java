@@ -1,11 +1,11 @@
 package io.ostraka.router.write;
 
+import io.ostraka.command.request.InsertRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.time.Ids;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.command.request.InsertRequest;
 import java.util.List;
 import org.bson.BsonObjectId;
 

@@ -1,5 +1,6 @@
 package io.ostraka.router.write;
 
+import io.ostraka.command.request.Within;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.KeyRange;
@@ -8,7 +9,6 @@ import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.WriteScope;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.command.request.Within;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,10 @@
 package io.ostraka.router.write;
 
+import io.ostraka.command.request.ShardWriteRequests.HasRunRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.run.Metadata;
@@ -12,8 +14,6 @@ import io.ostraka.router.gather.ScatterGather;
 import io.ostraka.router.gather.ShardAnswer;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.ShardWriteRequests.HasRunRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -2,9 +2,11 @@ package io.ostraka.router.write;
 
 import static io.ostraka.core.error.ErrorCode.SHARD_KEY_NOT_FOUND;
 
+import io.ostraka.command.request.FilteredStatement;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.expression.Variables;
@@ -14,8 +16,6 @@ import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Target;
 import io.ostraka.router.target.Targeter;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.FilteredStatement;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -84,7 +84,8 @@ final class SelectingRoutes {
                 .orElseGet(Route.Nothing::new);
     }
 
-    private Optional<Picker.Found> pick(FilteredStatement statement, Filter filter, int index, Target target, Routing routing) {
+    private Optional<Picker.Found> pick(
+            FilteredStatement statement, Filter filter, int index, Target target, Routing routing) {
         Picker.Query query = new Picker.Query(
                 statement.filter(), filter, statement.sort().orElse(RawDocument.EMPTY), statement.collation());
         return picker.pick(routing, target.shards(), query, index, operation);

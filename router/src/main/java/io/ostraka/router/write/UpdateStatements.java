@@ -1,13 +1,13 @@
 package io.ostraka.router.write;
 
+import io.ostraka.command.request.UpdateRequest;
+import io.ostraka.command.request.UpdateRequest.Statement;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.UpdateRequest;
-import io.ostraka.command.request.UpdateRequest.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

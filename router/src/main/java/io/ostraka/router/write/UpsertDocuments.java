@@ -1,7 +1,9 @@
 package io.ostraka.router.write;
 
+import io.ostraka.command.request.Modification;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.FilterParser;
@@ -12,8 +14,6 @@ import io.ostraka.query.update.UpdateContext;
 import io.ostraka.query.update.UpdateParser;
 import io.ostraka.query.update.Updater;
 import io.ostraka.router.gather.ClusterServices;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.Modification;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.ostraka.server.cli;
 
+import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.replication.raft.RaftFailure;
 import io.ostraka.server.options.OptionError;
 import io.ostraka.server.process.Carriers;
@@ -7,7 +8,6 @@ import io.ostraka.server.process.StartRefused;
 import io.ostraka.server.process.Version;
 import io.ostraka.storage.FolderRefused;
 import io.ostraka.storage.StorageFailure;
-import io.ostraka.command.admin.ProcessInfo;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.ostraka.server.cli;
 
+import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
@@ -15,7 +16,6 @@ import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import io.ostraka.wire.common.ProcessHooks;
-import io.ostraka.command.admin.ProcessInfo;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,7 +2,10 @@ package io.ostraka.server.embedded;
 
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 
+import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.write.OplogTrim;
@@ -16,9 +19,6 @@ import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.wire.common.ProcessHooks;
 import io.ostraka.wire.common.RecentLog;
 import io.ostraka.wire.replicaset.ReplicaSetClient;

@@ -1,13 +1,13 @@
 package io.ostraka.server.embedded;
 
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.set.MemberState;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetConfig;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.StartRefused;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

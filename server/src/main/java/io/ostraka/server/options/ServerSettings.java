@@ -1,11 +1,11 @@
 package io.ostraka.server.options;
 
+import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.node.write.OplogTrim;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
-import io.ostraka.command.dispatch.SlowSettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

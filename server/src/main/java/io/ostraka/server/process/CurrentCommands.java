@@ -2,9 +2,9 @@ package io.ostraka.server.process;
 
 import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandDecorator;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import java.util.HashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.ostraka.server.process;
 
+import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.client.ClientLimits;
-import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.wire.common.ProcessHooks;
 import io.ostraka.wire.common.RecentLog;
 import io.ostraka.wire.server.ServerLimits;

@@ -1,7 +1,7 @@
 package io.ostraka.server.process;
 
-import io.ostraka.router.Router;
 import io.ostraka.command.dispatch.UserDirectory;
+import io.ostraka.router.Router;
 import java.util.SplittableRandom;
 
 /** A {@code mongos}. */

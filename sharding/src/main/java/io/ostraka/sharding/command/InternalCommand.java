@@ -1,9 +1,9 @@
 package io.ostraka.sharding.command;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Locale;
@@ -26,13 +26,19 @@ public record InternalCommand<R>(
 
     /** A command of one name. */
     public static <R> InternalCommand<R> of(
-            String name, CommandRequirements.Kind kind, Function<Fields, R> grammar, BiFunction<R, Operation, BsonDocument> rule) {
+            String name,
+            CommandRequirements.Kind kind,
+            Function<Fields, R> grammar,
+            BiFunction<R, Operation, BsonDocument> rule) {
         return new InternalCommand<>(name, List.of(), kind, grammar, rule);
     }
 
     /** A command whose older spelling is all in lower case. */
     public static <R> InternalCommand<R> spelled(
-            String name, CommandRequirements.Kind kind, Function<Fields, R> grammar, BiFunction<R, Operation, BsonDocument> rule) {
+            String name,
+            CommandRequirements.Kind kind,
+            Function<Fields, R> grammar,
+            BiFunction<R, Operation, BsonDocument> rule) {
         return new InternalCommand<>(name, List.of(name.toLowerCase(Locale.ROOT)), kind, grammar, rule);
     }
 

@@ -1,9 +1,9 @@
 package io.ostraka.sharding.command;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import java.util.function.BiFunction;
 import java.util.function.Function;

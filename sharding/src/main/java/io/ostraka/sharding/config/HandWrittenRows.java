@@ -2,17 +2,17 @@ package io.ostraka.sharding.config;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.request.CatalogRequests.CheckRowsRequest;
+import io.ostraka.command.request.CatalogRequests.SwitchCollectionRequest;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.SettingsValidator;
 import io.ostraka.sharding.config.zones.ZoneCommands;
 import io.ostraka.sharding.config.zones.Zones;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.CatalogRequests.CheckRowsRequest;
-import io.ostraka.command.request.CatalogRequests.SwitchCollectionRequest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -43,9 +43,13 @@ final class HandWrittenRows {
 
     List<Command<?>> all() {
         return List.of(
-                InternalCommand.of(CheckRowsRequest.NAME, CommandRequirements.Kind.READ, CheckRowsRequest::parse, this::check),
                 InternalCommand.of(
-                        SwitchCollectionRequest.NAME, CommandRequirements.Kind.WRITE, SwitchCollectionRequest::parse, this::change));
+                        CheckRowsRequest.NAME, CommandRequirements.Kind.READ, CheckRowsRequest::parse, this::check),
+                InternalCommand.of(
+                        SwitchCollectionRequest.NAME,
+                        CommandRequirements.Kind.WRITE,
+                        SwitchCollectionRequest::parse,
+                        this::change));
     }
 
     private BsonDocument check(CheckRowsRequest request, Operation operation) {

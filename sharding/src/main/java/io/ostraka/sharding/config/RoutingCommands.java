@@ -1,5 +1,13 @@
 package io.ostraka.sharding.config;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.request.RoutingRequests.CreateDatabaseRequest;
+import io.ostraka.command.request.RoutingRequests.GetDatabaseRequest;
+import io.ostraka.command.request.RoutingRequests.GetRoutingRequest;
+import io.ostraka.command.request.RoutingRequests.GetShardsRequest;
+import io.ostraka.command.request.RoutingRequests.RouterPingRequest;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ChunkCodec;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
@@ -15,14 +23,6 @@ import io.ostraka.sharding.ddl.MovePrimary;
 import io.ostraka.sharding.ddl.RenameCollection;
 import io.ostraka.sharding.protocol.MembershipRequests.ConfirmRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.IsChangingRequest;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.RoutingRequests.CreateDatabaseRequest;
-import io.ostraka.command.request.RoutingRequests.GetDatabaseRequest;
-import io.ostraka.command.request.RoutingRequests.GetRoutingRequest;
-import io.ostraka.command.request.RoutingRequests.GetShardsRequest;
-import io.ostraka.command.request.RoutingRequests.RouterPingRequest;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonArray;
@@ -62,18 +62,32 @@ final class RoutingCommands {
 
     List<Command<?>> all() {
         return List.of(
-                InternalCommand.of(GetRoutingRequest.NAME, CommandRequirements.Kind.READ, GetRoutingRequest::parse, this::routing),
-                InternalCommand.of(GetDatabaseRequest.NAME, CommandRequirements.Kind.READ, GetDatabaseRequest::parse, this::database),
                 InternalCommand.of(
-                        CreateDatabaseRequest.NAME, CommandRequirements.Kind.WRITE, CreateDatabaseRequest::parse, this::create),
-                InternalCommand.of(GetShardsRequest.NAME, CommandRequirements.Kind.READ, GetShardsRequest::parse, this::shards),
-                InternalCommand.of(RouterPingRequest.NAME, CommandRequirements.Kind.WRITE, RouterPingRequest::parse, this::ping),
-                InternalCommand.of(ConfirmRequest.NAME, CommandRequirements.Kind.CONTROL, ConfirmRequest::parse, (_, _) -> {
-                    services.store().confirm();
-                    return new BsonDocument();
-                }),
+                        GetRoutingRequest.NAME, CommandRequirements.Kind.READ, GetRoutingRequest::parse, this::routing),
                 InternalCommand.of(
-                        IsChangingRequest.NAME, CommandRequirements.Kind.CONTROL, IsChangingRequest::parse, (request, _) -> {
+                        GetDatabaseRequest.NAME,
+                        CommandRequirements.Kind.READ,
+                        GetDatabaseRequest::parse,
+                        this::database),
+                InternalCommand.of(
+                        CreateDatabaseRequest.NAME,
+                        CommandRequirements.Kind.WRITE,
+                        CreateDatabaseRequest::parse,
+                        this::create),
+                InternalCommand.of(
+                        GetShardsRequest.NAME, CommandRequirements.Kind.READ, GetShardsRequest::parse, this::shards),
+                InternalCommand.of(
+                        RouterPingRequest.NAME, CommandRequirements.Kind.WRITE, RouterPingRequest::parse, this::ping),
+                InternalCommand.of(
+                        ConfirmRequest.NAME, CommandRequirements.Kind.CONTROL, ConfirmRequest::parse, (_, _) -> {
+                            services.store().confirm();
+                            return new BsonDocument();
+                        }),
+                InternalCommand.of(
+                        IsChangingRequest.NAME,
+                        CommandRequirements.Kind.CONTROL,
+                        IsChangingRequest::parse,
+                        (request, _) -> {
                             // Whoever leads no more knows nothing of the changes that began since.
                             services.store().confirm();
                             return new BsonDocument(

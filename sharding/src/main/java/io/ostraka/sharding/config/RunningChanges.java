@@ -1,13 +1,13 @@
 package io.ostraka.sharding.config;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.ddl.ReshardCollection;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardProgressRequest;
-import io.ostraka.core.operation.Deadline;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.ostraka.sharding.ddl;
 
 import static io.ostraka.core.error.ErrorCode.LOCK_TIMEOUT;
 
-import io.ostraka.core.time.Bell;
 import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.time.Bell;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

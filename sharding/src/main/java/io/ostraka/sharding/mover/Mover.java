@@ -3,7 +3,10 @@ package io.ostraka.sharding.mover;
 import static io.ostraka.core.error.ErrorCode.HOST_UNREACHABLE;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
@@ -24,9 +27,6 @@ import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.sharding.stats.ShardCounters;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,8 +77,10 @@ public final class Mover implements AutoCloseable {
 
     public List<Command<?>> commands() {
         return List.of(
-                InternalCommand.of(MoveRangeRequest.NAME, CommandRequirements.Kind.CONTROL, MoveRangeRequest::parse, this::move),
-                InternalCommand.of(ReceiveRequest.NAME, CommandRequirements.Kind.CONTROL, ReceiveRequest::parse, this::receive),
+                InternalCommand.of(
+                        MoveRangeRequest.NAME, CommandRequirements.Kind.CONTROL, MoveRangeRequest::parse, this::move),
+                InternalCommand.of(
+                        ReceiveRequest.NAME, CommandRequirements.Kind.CONTROL, ReceiveRequest::parse, this::receive),
                 new RawCommand<>(
                         MovePageRequest.NAME,
                         MovePageRequest::parse,
@@ -93,7 +95,10 @@ public final class Mover implements AutoCloseable {
                         MoveSessionsRequest::parse,
                         (request, _) -> feed(request.plan()).sessions(request.afterRecord())),
                 InternalCommand.of(
-                        ReceiveFailedRequest.NAME, CommandRequirements.Kind.CONTROL, ReceiveFailedRequest::parse, this::failed),
+                        ReceiveFailedRequest.NAME,
+                        CommandRequirements.Kind.CONTROL,
+                        ReceiveFailedRequest::parse,
+                        this::failed),
                 InternalCommand.of(
                         ReceivedRequest.NAME,
                         CommandRequirements.Kind.CONTROL,

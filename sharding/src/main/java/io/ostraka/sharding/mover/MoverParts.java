@@ -1,6 +1,8 @@
 package io.ostraka.sharding.mover;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.member.Member;
 import io.ostraka.sharding.loop.ClientLoad;
@@ -9,8 +11,6 @@ import io.ostraka.sharding.shard.PlacementRefresher;
 import io.ostraka.sharding.shard.RangeDeleter;
 import io.ostraka.sharding.stats.ShardCounters;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 

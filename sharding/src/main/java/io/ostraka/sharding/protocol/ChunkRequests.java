@@ -1,8 +1,8 @@
 package io.ostraka.sharding.protocol;
 
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PlacementVersion;
-import io.ostraka.command.dispatch.Fields;
 import java.util.List;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;

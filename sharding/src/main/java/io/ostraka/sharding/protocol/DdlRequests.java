@@ -1,10 +1,10 @@
 package io.ostraka.sharding.protocol;
 
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.command.dispatch.Fields;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

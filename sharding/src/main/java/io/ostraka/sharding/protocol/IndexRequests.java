@@ -1,9 +1,9 @@
 package io.ostraka.sharding.protocol;
 
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
-import io.ostraka.command.dispatch.Fields;
 import java.util.List;
 import java.util.UUID;
 import org.bson.BsonArray;

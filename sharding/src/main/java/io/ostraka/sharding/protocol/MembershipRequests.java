@@ -1,8 +1,8 @@
 package io.ostraka.sharding.protocol;
 
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.command.dispatch.Fields;
 import java.util.Optional;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;

@@ -1,12 +1,12 @@
 package io.ostraka.sharding.protocol;
 
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.MovePlan;
-import io.ostraka.command.dispatch.Fields;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

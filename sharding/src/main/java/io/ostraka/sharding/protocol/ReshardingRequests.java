@@ -1,5 +1,6 @@
 package io.ostraka.sharding.protocol;
 
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.Namespace;
@@ -7,7 +8,6 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.ReshardPlan;
-import io.ostraka.command.dispatch.Fields;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.ostraka.sharding.remote;
 
-import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.placement.ShardId;
 import org.bson.BsonDocument;
 
 /** The shards' primaries, for commands from the config servers and from other shards. */

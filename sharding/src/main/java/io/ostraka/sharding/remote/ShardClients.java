@@ -3,10 +3,10 @@ package io.ostraka.sharding.remote;
 import static io.ostraka.core.error.ErrorCode.HOST_UNREACHABLE;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.placement.ShardId;
-import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import io.ostraka.wire.replicaset.RetryPolicy;
 import java.util.List;
@@ -15,8 +15,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
 /** Keeps one replica set client per shard, and replaces it when the catalog lists other hosts. Thread-safe. */
+@NullMarked
 public final class ShardClients implements ShardCaller {
 
     private final ClusterClient client;

@@ -8,6 +8,8 @@ import static io.ostraka.core.error.ErrorCode.RESHARDING_CRITICAL_SECTION_TIMEOU
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
@@ -25,8 +27,6 @@ import io.ostraka.sharding.shard.ReshardRows;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.shard.SupportingIndex;
 import io.ostraka.sharding.state.ReshardDonorState;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -3,14 +3,14 @@ package io.ostraka.sharding.shard;
 import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.Member;
 import io.ostraka.sharding.loop.Loop;
 import io.ostraka.sharding.protocol.MembershipRequests.IsChangingRequest;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

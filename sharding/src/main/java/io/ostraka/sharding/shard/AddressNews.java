@@ -2,9 +2,9 @@ package io.ostraka.sharding.shard;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
-import io.ostraka.core.time.Clock;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;

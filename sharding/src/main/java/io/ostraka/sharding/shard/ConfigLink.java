@@ -2,13 +2,13 @@ package io.ostraka.sharding.shard;
 
 import static io.ostraka.core.error.ErrorCode.SHARDING_STATE_NOT_INITIALIZED;
 
+import io.ostraka.core.operation.ClusterTimeSource;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.protocol.MembershipRequests.ConfirmRequest;
 import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.core.operation.ClusterTimeSource;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
 import io.ostraka.wire.replicaset.ConfigRequests;
 import java.util.List;
 import java.util.Optional;

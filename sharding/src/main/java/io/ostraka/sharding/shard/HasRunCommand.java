@@ -1,10 +1,10 @@
 package io.ostraka.sharding.shard;
 
-import io.ostraka.node.member.Member;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.request.ShardWriteRequests.HasRunRequest;
+import io.ostraka.node.member.Member;
+import io.ostraka.sharding.command.InternalCommand;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 

@@ -4,6 +4,10 @@ import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.request.ShardWriteRequests.CreateLikeRequest;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -28,10 +32,6 @@ import io.ostraka.sharding.protocol.IndexRequests.CheckKeyIndexRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.CleanUpRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.DropLeftRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.JoinRequest;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.ShardWriteRequests.CreateLikeRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -109,31 +109,66 @@ public final class PlacementCommands {
                         PrepareCollectionRequest::parse,
                         this::prepare),
                 InternalCommand.of(
-                        CheckKeyIndexRequest.NAME, CommandRequirements.Kind.WRITE, CheckKeyIndexRequest::parse, this::checkIndex),
+                        CheckKeyIndexRequest.NAME,
+                        CommandRequirements.Kind.WRITE,
+                        CheckKeyIndexRequest::parse,
+                        this::checkIndex),
                 InternalCommand.of(
-                        CreateCollectionRequest.NAME, CommandRequirements.Kind.WRITE, CreateCollectionRequest::parse, this::create),
+                        CreateCollectionRequest.NAME,
+                        CommandRequirements.Kind.WRITE,
+                        CreateCollectionRequest::parse,
+                        this::create),
                 InternalCommand.of(
-                        RefreshPlacementRequest.NAME, CommandRequirements.Kind.WRITE, RefreshPlacementRequest::parse, this::refresh),
+                        RefreshPlacementRequest.NAME,
+                        CommandRequirements.Kind.WRITE,
+                        RefreshPlacementRequest::parse,
+                        this::refresh),
                 InternalCommand.of(
-                        DropCollectionRequest.NAME, CommandRequirements.Kind.WRITE, DropCollectionRequest::parse, this::drop),
-                InternalCommand.of(ReserveNameRequest.NAME, CommandRequirements.Kind.WRITE, ReserveNameRequest::parse, this::reserve),
+                        DropCollectionRequest.NAME,
+                        CommandRequirements.Kind.WRITE,
+                        DropCollectionRequest::parse,
+                        this::drop),
                 InternalCommand.of(
-                        RenameCollectionRequest.NAME, CommandRequirements.Kind.WRITE, RenameCollectionRequest::parse, this::rename),
+                        ReserveNameRequest.NAME,
+                        CommandRequirements.Kind.WRITE,
+                        ReserveNameRequest::parse,
+                        this::reserve),
                 InternalCommand.of(
-                        DropDatabaseRequest.NAME, CommandRequirements.Kind.WRITE, DropDatabaseRequest::parse, this::dropDatabase),
-                InternalCommand.of(DataSizesRequest.NAME, CommandRequirements.Kind.READ, DataSizesRequest::parse, this::sizes),
+                        RenameCollectionRequest.NAME,
+                        CommandRequirements.Kind.WRITE,
+                        RenameCollectionRequest::parse,
+                        this::rename),
                 InternalCommand.of(
-                        LeaveDatabaseRequest.NAME, CommandRequirements.Kind.WRITE, LeaveDatabaseRequest::parse, this::leave),
+                        DropDatabaseRequest.NAME,
+                        CommandRequirements.Kind.WRITE,
+                        DropDatabaseRequest::parse,
+                        this::dropDatabase),
                 InternalCommand.of(
-                        CreateLikeRequest.NAME, CommandRequirements.Kind.WRITE, CreateLikeRequest::parse, this::createLike),
-                InternalCommand.of(UntrackedRequest.NAME, CommandRequirements.Kind.WRITE, UntrackedRequest::parse, this::untracked),
+                        DataSizesRequest.NAME, CommandRequirements.Kind.READ, DataSizesRequest::parse, this::sizes),
+                InternalCommand.of(
+                        LeaveDatabaseRequest.NAME,
+                        CommandRequirements.Kind.WRITE,
+                        LeaveDatabaseRequest::parse,
+                        this::leave),
+                InternalCommand.of(
+                        CreateLikeRequest.NAME,
+                        CommandRequirements.Kind.WRITE,
+                        CreateLikeRequest::parse,
+                        this::createLike),
+                InternalCommand.of(
+                        UntrackedRequest.NAME,
+                        CommandRequirements.Kind.WRITE,
+                        UntrackedRequest::parse,
+                        this::untracked),
                 InternalCommand.of(
                         DropEmptiedRequest.NAME,
                         CommandRequirements.Kind.WRITE,
                         DropEmptiedRequest::parse,
                         (request, operation) -> dropEmptied(request.namespace(), request.uuid(), operation)),
-                InternalCommand.of(CleanUpRequest.NAME, CommandRequirements.Kind.CONTROL, CleanUpRequest::parse, this::cleanUp),
-                InternalCommand.of(DropLeftRequest.NAME, CommandRequirements.Kind.WRITE, DropLeftRequest::parse, this::dropLeft));
+                InternalCommand.of(
+                        CleanUpRequest.NAME, CommandRequirements.Kind.CONTROL, CleanUpRequest::parse, this::cleanUp),
+                InternalCommand.of(
+                        DropLeftRequest.NAME, CommandRequirements.Kind.WRITE, DropLeftRequest::parse, this::dropLeft));
     }
 
     private BsonDocument join(JoinRequest request, Operation operation) {

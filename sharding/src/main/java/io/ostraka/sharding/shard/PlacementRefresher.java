@@ -1,6 +1,9 @@
 package io.ostraka.sharding.shard;
 
+import io.ostraka.command.admin.RefreshCounters;
+import io.ostraka.command.request.RoutingRequests.GetRoutingRequest;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.KeyRanges;
 import io.ostraka.core.placement.Namespace;
@@ -17,9 +20,6 @@ import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.state.MigrationDonorState;
 import io.ostraka.sharding.state.MigrationRecipientState;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.admin.RefreshCounters;
-import io.ostraka.command.request.RoutingRequests.GetRoutingRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -2,6 +2,8 @@ package io.ostraka.sharding.shard;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
@@ -13,8 +15,6 @@ import io.ostraka.sharding.loop.ClientLoad;
 import io.ostraka.sharding.loop.Loop;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.sharding.stats.ShardCounters;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

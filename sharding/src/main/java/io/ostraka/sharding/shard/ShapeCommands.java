@@ -2,6 +2,10 @@ package io.ostraka.sharding.shard;
 
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
@@ -13,10 +17,6 @@ import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.protocol.IndexRequests.BuildIndexesRequest;
 import io.ostraka.sharding.protocol.IndexRequests.DropShardIndexesRequest;
 import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -57,7 +57,10 @@ public final class ShapeCommands {
         return List.of(
                 InternalCommand.of(ShapeRequest.NAME, CommandRequirements.Kind.READ, ShapeRequest::parse, this::shape),
                 InternalCommand.of(
-                        BuildIndexesRequest.NAME, CommandRequirements.Kind.WRITE, BuildIndexesRequest::parse, this::createIndexes),
+                        BuildIndexesRequest.NAME,
+                        CommandRequirements.Kind.WRITE,
+                        BuildIndexesRequest::parse,
+                        this::createIndexes),
                 InternalCommand.of(
                         DropShardIndexesRequest.NAME,
                         CommandRequirements.Kind.WRITE,

@@ -3,7 +3,11 @@ package io.ostraka.sharding.shard;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.ORPHANED_RANGE_CLEAN_UP_FAILED;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardId;
@@ -15,10 +19,6 @@ import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.consistency.LocalCollection;
 import io.ostraka.sharding.protocol.MembershipRequests.LocalCatalogRequest;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -46,7 +46,10 @@ import org.bson.BsonTimestamp;
 public final class ShardStateCommands {
     /** A command of administrators, from its grammar and its rule. */
     private record Asked<R>(
-            String name, CommandRequirements needs, Function<Fields, R> grammar, BiFunction<R, Operation, BsonDocument> rule)
+            String name,
+            CommandRequirements needs,
+            Function<Fields, R> grammar,
+            BiFunction<R, Operation, BsonDocument> rule)
             implements Command<R> {
         @Override
         public R parse(Fields fields) {
@@ -77,7 +80,11 @@ public final class ShardStateCommands {
                         CommandRequirements.admin("cleanupOrphaned", CommandRequirements.Kind.WRITE),
                         this::namespace,
                         this::clean),
-                new Asked<>("shardingState", CommandRequirements.admin("shardingState", CommandRequirements.Kind.READ), _ -> 1, this::state),
+                new Asked<>(
+                        "shardingState",
+                        CommandRequirements.admin("shardingState", CommandRequirements.Kind.READ),
+                        _ -> 1,
+                        this::state),
                 InternalCommand.of(
                         LocalCatalogRequest.NAME,
                         CommandRequirements.Kind.READ,

@@ -2,6 +2,9 @@ package io.ostraka.sharding.shard;
 
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
@@ -12,9 +15,6 @@ import io.ostraka.node.view.View;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.protocol.ChunkRequests.ChunkSizesRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.SplitPointsRequest;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
 import java.util.List;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -36,7 +36,10 @@ public final class SplitCommand {
     /** {@code { _shardsvrChunkSizes: ns, ranges: [{min, max} ...] }  →  { bytes: [n ...] }}, counted by the key's index. */
     public static Command<?> sizes(Member member) {
         return InternalCommand.of(
-                ChunkSizesRequest.NAME, CommandRequirements.Kind.READ, ChunkSizesRequest::parse, (request, operation) -> {
+                ChunkSizesRequest.NAME,
+                CommandRequirements.Kind.READ,
+                ChunkSizesRequest::parse,
+                (request, operation) -> {
                     BsonArray bytes = new BsonArray();
                     try (View view = member.view()) {
                         CollectionEntry entry = view.catalog().get(request.namespace());
@@ -65,7 +68,10 @@ public final class SplitCommand {
 
     public static Command<?> of(Splitter splitter, Member member) {
         return InternalCommand.of(
-                SplitPointsRequest.NAME, CommandRequirements.Kind.READ, SplitPointsRequest::parse, (request, operation) -> {
+                SplitPointsRequest.NAME,
+                CommandRequirements.Kind.READ,
+                SplitPointsRequest::parse,
+                (request, operation) -> {
                     ShardKey key = key(member, request.namespace());
                     KeyRange range = new KeyRange(key.encodeBound(request.min()), key.encodeBound(request.max()));
                     BsonArray points = new BsonArray();

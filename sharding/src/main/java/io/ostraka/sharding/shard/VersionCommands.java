@@ -3,7 +3,12 @@ package io.ostraka.sharding.shard;
 import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
+import io.ostraka.command.admin.SimpleCommand;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.key.HashVersion;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.PlacementVersion;
@@ -12,11 +17,6 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.Member;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.protocol.IndexRequests.HashVersionRequest;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.admin.SimpleCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -63,10 +63,22 @@ public final class VersionCommands {
     public List<Command<?>> all() {
         return List.of(
                 InternalCommand.of(
-                        HashVersionRequest.NAME, CommandRequirements.Kind.READ, HashVersionRequest::parse, this::hashVersion),
-                new SimpleCommand("getShardVersion", CommandRequirements.admin("getShardVersion", CommandRequirements.Kind.READ), this::ofCollection),
-                new SimpleCommand("getDatabaseVersion", CommandRequirements.admin("getDatabaseVersion", CommandRequirements.Kind.READ), this::ofDatabase),
-                new SimpleCommand("checkShardingIndex", CommandRequirements.admin("find", CommandRequirements.Kind.READ), this::checkIndex));
+                        HashVersionRequest.NAME,
+                        CommandRequirements.Kind.READ,
+                        HashVersionRequest::parse,
+                        this::hashVersion),
+                new SimpleCommand(
+                        "getShardVersion",
+                        CommandRequirements.admin("getShardVersion", CommandRequirements.Kind.READ),
+                        this::ofCollection),
+                new SimpleCommand(
+                        "getDatabaseVersion",
+                        CommandRequirements.admin("getDatabaseVersion", CommandRequirements.Kind.READ),
+                        this::ofDatabase),
+                new SimpleCommand(
+                        "checkShardingIndex",
+                        CommandRequirements.admin("find", CommandRequirements.Kind.READ),
+                        this::checkIndex));
     }
 
     private Optional<CollectionEntry> collection(Fields fields) {

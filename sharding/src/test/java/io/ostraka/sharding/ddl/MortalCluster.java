@@ -2,6 +2,7 @@ package io.ostraka.sharding.ddl;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
@@ -14,7 +15,6 @@ import io.ostraka.sharding.catalog.MemoryStore;
 import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.Reshardings;
-import io.ostraka.core.operation.Deadline;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.ostraka.wire.replicaset;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

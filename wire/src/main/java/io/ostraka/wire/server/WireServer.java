@@ -3,12 +3,12 @@ package io.ostraka.wire.server;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 
 import io.ostraka.core.log.LogEvent;
-import io.ostraka.core.time.Clock;
-import io.ostraka.core.time.Ids;
-import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
+import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Ids;
+import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.transport.Acceptor;
 import io.ostraka.wire.transport.Link;
 import io.ostraka.wire.transport.ReaderThreads;

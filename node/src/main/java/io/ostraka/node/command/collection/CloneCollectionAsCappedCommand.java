@@ -1,26 +1,26 @@
 package io.ostraka.node.command.collection;
 
-import io.ostraka.node.command.support.SnapshotOpener;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.Bypass;
+import io.ostraka.command.request.CappedRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.write.CollectionWriter;
 import io.ostraka.node.write.Inserter;
 import io.ostraka.query.execute.Source;
 import io.ostraka.query.pipeline.OutCollection;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.Bypass;
-import io.ostraka.command.request.CappedRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -98,7 +98,8 @@ public final class CloneCollectionAsCappedCommand implements Command<CappedReque
         }
     }
 
-    private void copy(SnapshotOpener.Opened opened, CollectionEntry source, Namespace to, long size, Operation operation) {
+    private void copy(
+            SnapshotOpener.Opened opened, CollectionEntry source, Namespace to, long size, Operation operation) {
         Inserter inserter = member.inserter(new Bypass(true, true));
         long excess = opened.view().totals(source).bytes() - size;
         try (Source.Walk<Source.Stored> records = new CollectionSource(opened.view(), source).records(false)) {

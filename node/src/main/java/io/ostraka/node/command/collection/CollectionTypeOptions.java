@@ -7,12 +7,12 @@ import static io.ostraka.core.error.ErrorCode.INVALID_INDEX_SPECIFICATION_OPTION
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
+import io.ostraka.command.request.CollModRequest;
+import io.ostraka.command.request.CreateRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.value.Values;
-import io.ostraka.command.request.CollModRequest;
-import io.ostraka.command.request.CreateRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,18 +3,18 @@ package io.ostraka.node.command.collection;
 import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.CreateRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.ResolvedView;
 import io.ostraka.node.local.Profiles;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.write.CollectionWriter;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.CreateRequest;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -76,8 +76,8 @@ public final class CreateCommand implements Command<CreateRequest> {
         if (request.viewOn().isPresent()) {
             ResolvedView.check(member.views().catalog(), namespace, options);
         }
-        CollectionWriter.Definition definition =
-                new CollectionWriter.Definition(uuid, options, CollectionTypeOptions.indexes(options), Optional.empty());
+        CollectionWriter.Definition definition = new CollectionWriter.Definition(
+                uuid, options, CollectionTypeOptions.indexes(options), Optional.empty());
         boolean unused = member.collections().create(namespace, definition, operation);
         return RawDocument.EMPTY;
     }

@@ -1,24 +1,24 @@
 package io.ostraka.node.command.collection;
 
-import io.ostraka.node.command.support.FirstBatch;
-import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.command.cursor.CursorRegistry;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.ListCollectionsRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.ListedOptions;
+import io.ostraka.node.command.support.FirstBatch;
+import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.ShownCollection;
 import io.ostraka.node.view.View;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.cursor.CursorRegistry;
-import io.ostraka.command.request.ListCollectionsRequest;
 import java.util.ArrayList;
 import java.util.List;
 

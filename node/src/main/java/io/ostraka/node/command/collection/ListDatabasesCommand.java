@@ -1,19 +1,19 @@
 package io.ostraka.node.command.collection;
 
-import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.ListDatabasesRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.ListDatabasesRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

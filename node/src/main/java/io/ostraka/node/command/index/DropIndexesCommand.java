@@ -2,20 +2,20 @@ package io.ostraka.node.command.index;
 
 import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.DropIndexesRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.member.Member;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.DropIndexesRequest;
 import java.util.List;
 
 /**

@@ -1,12 +1,12 @@
 package io.ostraka.node.command.index;
 
-import io.ostraka.node.command.support.SnapshotOpener;
 import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.member.Member;
 import java.util.List;
 import org.bson.BsonDateTime;

@@ -1,21 +1,21 @@
 package io.ostraka.node.command.index;
 
-import io.ostraka.node.command.support.FirstBatch;
-import io.ostraka.node.command.support.SnapshotOpener;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
+import io.ostraka.command.cursor.CursorRegistry;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.ListIndexesRequest;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ListedOptions;
+import io.ostraka.node.command.support.FirstBatch;
+import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.member.Member;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.cursor.CursorRegistry;
-import io.ostraka.command.request.ListIndexesRequest;
 import java.util.List;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;

@@ -1,17 +1,17 @@
 package io.ostraka.node.command.maintenance;
 
+import io.ostraka.command.admin.ClusterParameters;
+import io.ostraka.command.admin.ClusterRules;
+import io.ostraka.command.admin.QuerySettings;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.FeatureCompatibilityRequest;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.node.command.support.ParsedCommand;
 import io.ostraka.node.command.support.StateGate;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.member.StoredRules;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.admin.ClusterParameters;
-import io.ostraka.command.admin.ClusterRules;
-import io.ostraka.command.admin.QuerySettings;
-import io.ostraka.command.request.FeatureCompatibilityRequest;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.bson.BsonDocument;

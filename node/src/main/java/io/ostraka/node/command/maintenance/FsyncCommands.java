@@ -1,15 +1,14 @@
 package io.ostraka.node.command.maintenance;
 
-import io.ostraka.node.command.support.ParsedCommand;
 import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 
-import io.ostraka.core.error.CommandException;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.node.command.support.ParsedCommand;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.write.WriteGate;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
 import java.util.List;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;

@@ -1,24 +1,24 @@
 package io.ostraka.node.command.maintenance;
 
-import io.ostraka.node.command.support.ParsedCommand;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.OBJECT_IS_BUSY;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.command.support.ParsedCommand;
 import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.member.Member;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.bson.BsonArray;
@@ -55,17 +55,22 @@ public final class MaintenanceCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                ParsedCommand.admin("autoCompact", CommandRequirements.Kind.CONTROL, MaintenanceCommands::compaction, (on, _) -> compact(on)),
+                ParsedCommand.admin(
+                        "autoCompact",
+                        CommandRequirements.Kind.CONTROL,
+                        MaintenanceCommands::compaction,
+                        (on, _) -> compact(on)),
                 ParsedCommand.admin("lockInfo", CommandRequirements.Kind.STATELESS, _ -> 1, (_, _) -> locks()),
                 new ParsedCommand<>(
                         "setIndexCommitQuorum",
                         CommandRequirements.write("createIndex"),
                         MaintenanceCommands::quorum,
                         (quorum, _) -> checkBuilding(quorum)),
-                ParsedCommand.admin("replSetAbortPrimaryCatchUp", CommandRequirements.Kind.STATELESS, _ -> 1, (_, _) -> {
-                    throw ILLEGAL_OPERATION.because(
-                            "There is no catch-up to abort: a new primary already has all acknowledged writes");
-                }));
+                ParsedCommand.admin(
+                        "replSetAbortPrimaryCatchUp", CommandRequirements.Kind.STATELESS, _ -> 1, (_, _) -> {
+                            throw ILLEGAL_OPERATION.because(
+                                    "There is no catch-up to abort: a new primary already has all acknowledged writes");
+                        }));
     }
 
     private record Compaction(boolean enable, boolean runOnce, long targetMegabytes) {}

@@ -2,18 +2,18 @@ package io.ostraka.node.command.maintenance;
 
 import static io.ostraka.core.error.ErrorCode.API_STRICT_ERROR;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.StableApi;
+import io.ostraka.command.request.ValidateMetadataRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.member.Member;
 import io.ostraka.query.index.AccessMethod;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.dispatch.StableApi;
-import io.ostraka.command.request.ValidateMetadataRequest;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;

@@ -1,23 +1,23 @@
 package io.ostraka.node.command.read;
 
-import io.ostraka.node.command.support.FindQueryParser;
-import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.request.CountRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.command.support.FindQueryParser;
+import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.Selection;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.run.DocumentStream;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.AggregateRequest;
-import io.ostraka.command.request.CountRequest;
 
 /**
  * Implements {@code count}.
@@ -61,7 +61,8 @@ public final class CountCommand implements Command<CountRequest> {
                 return answer(row == null ? 0 : row.get("n").asNumber().longValue());
             }
         }
-        try (SnapshotOpener.Opened opened = reading.open(operation, new Namespace(request.database(), request.collection()))) {
+        try (SnapshotOpener.Opened opened =
+                reading.open(operation, new Namespace(request.database(), request.collection()))) {
             long n = opened.collection()
                     .map(collection -> count(opened, collection, query, operation))
                     .orElse(0L);

@@ -1,11 +1,17 @@
 package io.ostraka.node.command.read;
 
-import io.ostraka.node.command.support.FindQueryParser;
-import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.request.DistinctRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.command.support.FindQueryParser;
+import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.Selection;
 import io.ostraka.query.collation.Collation;
@@ -14,12 +20,6 @@ import io.ostraka.query.execute.Execution;
 import io.ostraka.query.execute.Row;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.run.DocumentStream;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.AggregateRequest;
-import io.ostraka.command.request.DistinctRequest;
 
 /**
  * Implements {@code distinct}.
@@ -53,7 +53,8 @@ public final class DistinctCommand implements Command<DistinctRequest> {
     }
 
     static FindQuery query(DistinctRequest request, Collation collation) {
-        return FindQueryParser.of(request.query(), RawDocument.EMPTY, request.hint()).collated(collation);
+        return FindQueryParser.of(request.query(), RawDocument.EMPTY, request.hint())
+                .collated(collation);
     }
 
     @Override
@@ -72,7 +73,8 @@ public final class DistinctCommand implements Command<DistinctRequest> {
             }
             return new RawBuilder().put("values", values.values()).build();
         }
-        try (SnapshotOpener.Opened opened = reading.open(operation, new Namespace(request.database(), request.collection()))) {
+        try (SnapshotOpener.Opened opened =
+                reading.open(operation, new Namespace(request.database(), request.collection()))) {
             if (opened.collection().isPresent()) {
                 try (Execution execution = selection.openDistinct(
                         opened.view(), opened.collection().get(), FieldPath.of(request.key()))) {

@@ -1,22 +1,10 @@
 package io.ostraka.node.command.read;
 
-import io.ostraka.node.command.write.UpdateExecutor;
-import io.ostraka.node.command.write.DeleteCommand;
-import io.ostraka.node.command.write.FindAndModifyCommand;
-import io.ostraka.node.command.support.FindQueryParser;
-import io.ostraka.node.command.write.UpdateCommand;
 import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_FOUND;
 
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.path.FieldPath;
-import io.ostraka.core.placement.Namespace;
-import io.ostraka.query.collation.Collation;
-import io.ostraka.query.expression.Variables;
-import io.ostraka.query.plan.FindQuery;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.command.request.CountRequest;
 import io.ostraka.command.request.DeleteRequest;
@@ -25,6 +13,18 @@ import io.ostraka.command.request.ExplainRequest;
 import io.ostraka.command.request.FindAndModifyRequest;
 import io.ostraka.command.request.FindRequest;
 import io.ostraka.command.request.UpdateRequest;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.command.support.FindQueryParser;
+import io.ostraka.node.command.write.DeleteCommand;
+import io.ostraka.node.command.write.FindAndModifyCommand;
+import io.ostraka.node.command.write.UpdateCommand;
+import io.ostraka.node.command.write.UpdateExecutor;
+import io.ostraka.query.collation.Collation;
+import io.ostraka.query.expression.Variables;
+import io.ostraka.query.plan.FindQuery;
 import java.util.Optional;
 import java.util.function.Predicate;
 

@@ -1,15 +1,15 @@
 package io.ostraka.node.command.read;
 
-import io.ostraka.core.bson.RawBuilder;
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.query.run.DocumentStream;
-import io.ostraka.query.run.FileMd5;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.command.request.FileMd5Request;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.FileMd5;
 import java.util.List;
 import java.util.Map;
 

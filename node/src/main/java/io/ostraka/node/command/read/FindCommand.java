@@ -1,13 +1,22 @@
 package io.ostraka.node.command.read;
 
+import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
+
+import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.cursor.CursorRegistry;
+import io.ostraka.command.cursor.OpenCursor;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.request.FindRequest;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.command.support.DocumentCursor;
 import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.command.support.SnapshotOpener;
-import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
-
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.placement.Namespace;
-import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
@@ -15,15 +24,6 @@ import io.ostraka.query.execute.Execution;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.Work;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.cursor.BatchReply;
-import io.ostraka.command.cursor.CursorRegistry;
-import io.ostraka.command.cursor.OpenCursor;
-import io.ostraka.command.request.AggregateRequest;
-import io.ostraka.command.request.FindRequest;
 import java.util.List;
 import java.util.Optional;
 

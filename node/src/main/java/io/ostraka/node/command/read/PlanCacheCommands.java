@@ -1,14 +1,19 @@
 package io.ostraka.node.command.read;
 
-import io.ostraka.node.command.support.FindQueryParser;
-import io.ostraka.node.command.support.SnapshotOpener;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.PlanCacheRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.command.support.FindQueryParser;
+import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.member.Member;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.FilterPrinter;
@@ -16,11 +21,6 @@ import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.plan.PlanCache;
 import io.ostraka.query.plan.QueryShape;
 import io.ostraka.query.projection.Projection;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.PlanCacheRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +42,8 @@ import org.bson.BsonString;
  * </pre>
  */
 public final class PlanCacheCommands {
-    private record Of(String name, CommandRequirements needs, Rule rule, Member member) implements Command<PlanCacheRequest> {
+    private record Of(String name, CommandRequirements needs, Rule rule, Member member)
+            implements Command<PlanCacheRequest> {
         @Override
         public PlanCacheRequest parse(Fields fields) {
             return PlanCacheRequest.parse(fields);
@@ -74,7 +75,11 @@ public final class PlanCacheCommands {
     public List<Command<?>> all() {
         return List.of(
                 new Of("planCacheClear", CommandRequirements.read("planCacheWrite"), this::clear, member),
-                new Of("planCacheClearFilters", CommandRequirements.read("planCacheIndexFilter"), this::clearFilters, member),
+                new Of(
+                        "planCacheClearFilters",
+                        CommandRequirements.read("planCacheIndexFilter"),
+                        this::clearFilters,
+                        member),
                 new Of("planCacheListFilters", CommandRequirements.read("planCacheIndexFilter"), this::list, member),
                 new Of("planCacheSetFilter", CommandRequirements.read("planCacheIndexFilter"), this::set, member));
     }

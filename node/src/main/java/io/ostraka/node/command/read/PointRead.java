@@ -1,12 +1,12 @@
 package io.ostraka.node.command.read;
 
+import io.ostraka.command.request.FindRequest;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
-import io.ostraka.command.request.FindRequest;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonType;

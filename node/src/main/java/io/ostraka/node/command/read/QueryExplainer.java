@@ -1,14 +1,19 @@
 package io.ostraka.node.command.read;
 
-import io.ostraka.node.command.support.SnapshotOpener;
 import static io.ostraka.command.request.ExplainRequest.Verbosity.ALL_PLANS_EXECUTION;
 import static io.ostraka.command.request.ExplainRequest.Verbosity.EXECUTION_STATS;
 import static io.ostraka.command.request.ExplainRequest.Verbosity.QUERY_PLANNER;
 
+import io.ostraka.command.admin.ProcessInfo;
+import io.ostraka.command.dispatch.QueryRules;
+import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.request.ExplainRequest.Verbosity;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.view.PlanChoice;
@@ -26,11 +31,6 @@ import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.plan.PlanPrinter;
 import io.ostraka.query.plan.QueryShape;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.dispatch.QueryRules;
-import io.ostraka.command.admin.ProcessInfo;
-import io.ostraka.command.request.AggregateRequest;
-import io.ostraka.command.request.ExplainRequest.Verbosity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -217,7 +217,11 @@ public final class QueryExplainer {
     }
 
     private BsonDocument run(
-            SnapshotOpener.Opened opened, CollectionEntry collection, PlanNode plan, Selection selection, PlanConsumer use) {
+            SnapshotOpener.Opened opened,
+            CollectionEntry collection,
+            PlanNode plan,
+            Selection selection,
+            PlanConsumer use) {
         long started = member.settings().clock().nanos();
         try (Execution execution = Execution.open(
                 plan,

@@ -1,18 +1,18 @@
 package io.ostraka.node.command.read;
 
-import io.ostraka.node.command.support.DocumentCursor;
+import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.command.support.DocumentCursor;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.Tail;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.watch.Awaiting;
 import io.ostraka.query.run.DocumentStream;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.cursor.BatchReply;
-import io.ostraka.command.cursor.OpenCursor;
 
 /**
  * A tailable cursor on a capped collection. Each batch reads a new snapshot. With {@code awaitData}, a {@code getMore}

@@ -1,10 +1,10 @@
 package io.ostraka.node.command.replication;
 
+import io.ostraka.command.admin.Role;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.set.MemberState;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetConfig;
-import io.ostraka.command.admin.Role;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.bson.BsonArray;

@@ -1,22 +1,22 @@
 package io.ostraka.node.command.replication;
 
-import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.command.support.ParsedCommand;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NODE_NOT_FOUND;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.node.command.support.ParsedCommand;
+import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.set.RaftMembers;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetConfig;
 import io.ostraka.node.write.OplogTrim;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -76,26 +76,42 @@ public final class ReplicaSetCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                ParsedCommand.admin("replSetInitiate", CommandRequirements.Kind.CONTROL, this::initiate, this::initiate),
+                ParsedCommand.admin(
+                        "replSetInitiate", CommandRequirements.Kind.CONTROL, this::initiate, this::initiate),
                 ParsedCommand.admin(
                         "replSetGetStatus",
                         CommandRequirements.Kind.STATELESS,
                         ReplicaSetCommands::statusFields,
                         (_, operation) -> status.of(operation)),
                 ParsedCommand.admin(
-                        "replSetGetConfig", CommandRequirements.Kind.STATELESS, ReplicaSetCommands::configFields, (_, _) -> config()),
-                ParsedCommand.admin("replSetReconfig", CommandRequirements.Kind.CONTROL, this::reconfig, this::reconfig),
-                ParsedCommand.admin("replSetStepDown", CommandRequirements.Kind.CONTROL, ReplicaSetCommands::stepDown, this::stepDown),
+                        "replSetGetConfig",
+                        CommandRequirements.Kind.STATELESS,
+                        ReplicaSetCommands::configFields,
+                        (_, _) -> config()),
                 ParsedCommand.admin(
-                        "replSetSyncFrom", CommandRequirements.Kind.STATELESS, Fields::ownString, (from, _) -> syncFrom(from)),
-                ParsedCommand.admin("replSetFreeze", CommandRequirements.Kind.CONTROL, ReplicaSetCommands::seconds, this::freeze),
+                        "replSetReconfig", CommandRequirements.Kind.CONTROL, this::reconfig, this::reconfig),
+                ParsedCommand.admin(
+                        "replSetStepDown",
+                        CommandRequirements.Kind.CONTROL,
+                        ReplicaSetCommands::stepDown,
+                        this::stepDown),
+                ParsedCommand.admin(
+                        "replSetSyncFrom",
+                        CommandRequirements.Kind.STATELESS,
+                        Fields::ownString,
+                        (from, _) -> syncFrom(from)),
+                ParsedCommand.admin(
+                        "replSetFreeze", CommandRequirements.Kind.CONTROL, ReplicaSetCommands::seconds, this::freeze),
                 ParsedCommand.admin(
                         "replSetMaintenance",
                         CommandRequirements.Kind.STATELESS,
                         fields -> isTrue(fields.own()),
                         (out, _) -> maintain(out)),
                 ParsedCommand.admin(
-                        "replSetResizeOplog", CommandRequirements.Kind.STATELESS, ReplicaSetCommands::resize, this::resizeOplog),
+                        "replSetResizeOplog",
+                        CommandRequirements.Kind.STATELESS,
+                        ReplicaSetCommands::resize,
+                        this::resizeOplog),
                 ParsedCommand.admin(
                         "replSetGetRBID",
                         CommandRequirements.Kind.STATELESS,

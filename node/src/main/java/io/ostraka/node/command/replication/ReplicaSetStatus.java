@@ -2,11 +2,11 @@ package io.ostraka.node.command.replication;
 
 import static io.ostraka.core.error.ErrorCode.INVALID_REPLICA_SET_CONFIG;
 
+import io.ostraka.core.operation.Operation;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.set.MemberState;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetConfig;
-import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,14 +1,16 @@
 package io.ostraka.node.command.statistics;
 
-import io.ostraka.node.command.support.SnapshotOpener;
 import static io.ostraka.core.error.ErrorCode.IDL_UNKNOWN_FIELD;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
+import io.ostraka.command.dispatch.Usage;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.CollectionScans;
 import io.ostraka.node.view.View;
@@ -16,8 +18,6 @@ import io.ostraka.query.value.Values;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.RecordStore;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.dispatch.Usage;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonBoolean;

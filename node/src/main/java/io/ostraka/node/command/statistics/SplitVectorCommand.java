@@ -1,23 +1,23 @@
 package io.ostraka.node.command.statistics;
 
-import io.ostraka.node.command.support.SnapshotOpener;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.KeyWalk;
 import io.ostraka.node.view.View;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

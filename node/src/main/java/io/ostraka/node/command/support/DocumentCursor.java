@@ -1,13 +1,13 @@
 package io.ostraka.node.command.support;
 
+import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.OperationStats;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.Work;
-import io.ostraka.core.operation.OperationStats;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.cursor.BatchReply;
-import io.ostraka.command.cursor.OpenCursor;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,6 +2,7 @@ package io.ostraka.node.command.support;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
+import io.ostraka.command.request.FindRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.expression.Variables;
@@ -13,7 +14,6 @@ import io.ostraka.query.projection.Projection;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.sort.SortPattern;
-import io.ostraka.command.request.FindRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package io.ostraka.node.command.support;
 
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.query.run.DocumentStream;
-import io.ostraka.core.operation.Operation;
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.request.FindRequest;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.query.run.DocumentStream;
 import java.util.List;
 import java.util.OptionalInt;
 

@@ -9,5 +9,6 @@ import org.bson.BsonDocument;
 @FunctionalInterface
 public interface SourceStage {
     /** Returns the stage's documents for a snapshot, a namespace and the stage's options. */
-    List<RawDocument> documents(SnapshotOpener.Opened opened, String namespace, BsonDocument options, Operation operation);
+    List<RawDocument> documents(
+            SnapshotOpener.Opened opened, String namespace, BsonDocument options, Operation operation);
 }

@@ -3,15 +3,15 @@ package io.ostraka.node.command.support;
 import static io.ostraka.core.error.ErrorCode.NOT_PRIMARY_NO_SECONDARY_OK;
 import static io.ostraka.core.error.ErrorCode.NOT_PRIMARY_OR_SECONDARY;
 
-import io.ostraka.core.bson.RawBuilder;
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.node.member.Member;
-import io.ostraka.node.set.MemberState;
-import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandDecorator;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.node.member.Member;
+import io.ostraka.node.set.MemberState;
+import io.ostraka.node.set.ReplicaSet;
 import org.bson.BsonString;
 
 /**
@@ -43,7 +43,8 @@ public record StateGate<R>(Command<R> inner, Member member) implements CommandDe
 
     /** Commit and abort are writes, although they are exempt from admission control. */
     private boolean writes() {
-        return needs().kind() == CommandRequirements.Kind.WRITE || needs().kind() == CommandRequirements.Kind.CONTROL && inTransactions();
+        return needs().kind() == CommandRequirements.Kind.WRITE
+                || needs().kind() == CommandRequirements.Kind.CONTROL && inTransactions();
     }
 
     private ReplicaSet set() {

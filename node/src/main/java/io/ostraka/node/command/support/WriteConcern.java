@@ -6,9 +6,9 @@ import static io.ostraka.core.error.ErrorCode.WRITE_CONCERN_TIMEOUT;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetConfig;
-import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;

@@ -3,13 +3,13 @@ package io.ostraka.node.command.transaction;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.UNAUTHORIZED;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.node.member.Member;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.node.member.Member;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonTimestamp;
@@ -52,7 +52,8 @@ public final class TransactionCommands {
         public final CommandRequirements needs() {
             return internal
                     ? CommandRequirements.internal(CommandRequirements.Kind.CONTROL)
-                    : new CommandRequirements("none", CommandRequirements.Scope.NONE, true, false, CommandRequirements.Kind.CONTROL);
+                    : new CommandRequirements(
+                            "none", CommandRequirements.Scope.NONE, true, false, CommandRequirements.Kind.CONTROL);
         }
 
         @Override

@@ -1,13 +1,13 @@
 package io.ostraka.node.command.transaction;
 
-import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandDecorator;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.node.member.Member;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandDecorator;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.node.member.Member;
 import java.util.List;
 import java.util.Set;
 import org.bson.BsonString;

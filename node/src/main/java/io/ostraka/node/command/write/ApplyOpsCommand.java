@@ -1,18 +1,18 @@
 package io.ostraka.node.command.write;
 
-import io.ostraka.node.command.collection.CreateCommand;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.CreateRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.placement.Namespace;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.CreateRequest;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.command.collection.CreateCommand;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;

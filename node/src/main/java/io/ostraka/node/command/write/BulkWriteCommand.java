@@ -1,17 +1,17 @@
 package io.ostraka.node.command.write;
 
-import io.ostraka.node.command.support.FirstBatch;
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
 import io.ostraka.command.cursor.CursorRegistry;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.BulkWriteRequest;
 import io.ostraka.command.request.BulkWriteResults;
 import io.ostraka.command.request.DeleteRequest;
 import io.ostraka.command.request.InsertRequest;
 import io.ostraka.command.request.UpdateRequest;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.node.command.support.FirstBatch;
 
 /**
  * {@code bulkWrite}: inserts, updates and deletes of several collections.

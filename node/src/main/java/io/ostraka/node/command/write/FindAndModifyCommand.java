@@ -1,12 +1,17 @@
 package io.ostraka.node.command.write;
 
-import io.ostraka.node.command.support.DocumentCursor;
-import io.ostraka.node.command.support.FindQueryParser;
-import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.FindAndModifyRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.command.support.DocumentCursor;
+import io.ostraka.node.command.support.FindQueryParser;
+import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.write.Editor;
 import io.ostraka.node.write.Recorded;
@@ -16,11 +21,6 @@ import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.projection.Projection;
 import io.ostraka.query.projection.Projector;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.FindAndModifyRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -82,7 +82,11 @@ public final class FindAndModifyCommand implements Command<FindAndModifyRequest>
                 Recorded.checkKind(first.get(), "lastErrorObject");
                 return finish(new RawBuilder().elements(first.get()).put("retriedStmtId", number));
             }
-            Recorded recorded = Recorded.one(session, number, outcome -> answer(request, outcome, projection));
+            Recorded recorded = new Recorded(
+                    session,
+                    _ -> number,
+                    outcome -> answer(request, outcome, projection),
+                    !request.projection().isEmpty());
             Editor.Outcome outcome = request.remove()
                     ? changing.delete(namespace, query, false, Optional.empty(), recorded, operation)
                     : changing.update(

@@ -2,8 +2,13 @@ package io.ostraka.node.command.write;
 
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.InsertRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.member.Member;
@@ -12,11 +17,6 @@ import io.ostraka.node.write.Inserter;
 import io.ostraka.node.write.Recorded;
 import io.ostraka.node.write.WriteError;
 import io.ostraka.query.timeseries.BucketInsert;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.InsertRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,15 @@
 package io.ostraka.node.command.write;
 
-import io.ostraka.node.command.support.DocumentCursor;
-import io.ostraka.node.command.support.FindQueryParser;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
+import io.ostraka.command.request.Bypass;
+import io.ostraka.command.request.Modification;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.WriteScope;
+import io.ostraka.node.command.support.DocumentCursor;
+import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.write.Edit;
@@ -20,9 +23,6 @@ import io.ostraka.query.update.Update;
 import io.ostraka.query.update.UpdateContext;
 import io.ostraka.query.update.UpdateParser;
 import io.ostraka.query.update.Updater;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.Bypass;
-import io.ostraka.command.request.Modification;
 import java.util.Optional;
 import java.util.function.Predicate;
 

@@ -2,13 +2,13 @@ package io.ostraka.node.command.write;
 
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
+import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.node.write.WriteError;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.command.dispatch.RetryLabels;
+import io.ostraka.node.write.WriteError;
 import java.util.List;
 import java.util.Set;
 

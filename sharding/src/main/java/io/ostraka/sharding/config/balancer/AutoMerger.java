@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config.balancer;
 
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.balancer.MergePolicy;
 import io.ostraka.sharding.catalog.ChunkRow;
@@ -8,7 +9,6 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.loop.Loop;
 import io.ostraka.sharding.protocol.ChunkRequests.ChunkSizesRequest;
-import io.ostraka.core.operation.Deadline;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

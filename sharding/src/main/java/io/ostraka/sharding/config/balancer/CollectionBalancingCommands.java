@@ -4,6 +4,10 @@ import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.balancer.Zone;
@@ -13,10 +17,6 @@ import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.ShardingSettings;
 import io.ostraka.sharding.config.zones.Zones;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -62,7 +62,10 @@ public final class CollectionBalancingCommands {
                         CollectionBalancingCommands::balancing,
                         this::configure),
                 InternalCommand.of(
-                        "mergeAllChunksOnShard", CommandRequirements.Kind.WRITE, CollectionBalancingCommands::merging, this::merge));
+                        "mergeAllChunksOnShard",
+                        CommandRequirements.Kind.WRITE,
+                        CollectionBalancingCommands::merging,
+                        this::merge));
     }
 
     private static BalancingRequest balancing(Fields fields) {

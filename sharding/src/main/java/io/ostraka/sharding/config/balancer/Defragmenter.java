@@ -1,11 +1,11 @@
 package io.ostraka.sharding.config.balancer;
 
+import io.ostraka.core.operation.Operation;
 import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
-import io.ostraka.core.operation.Operation;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;

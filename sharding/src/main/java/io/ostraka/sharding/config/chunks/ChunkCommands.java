@@ -8,8 +8,12 @@ import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.MOVE_CHUNK_FIND_WITHOUT_KEY;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
@@ -18,10 +22,6 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.protocol.ChunkRequests.SplitPointsRequest;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -101,8 +101,10 @@ public final class ChunkCommands {
                         CommandRequirements.Kind.WRITE,
                         fields -> new MergeRequest(Namespace.parse(fields.ownString()), Target.of(fields)),
                         this::clearJumbo),
-                InternalCommand.spelled("moveChunk", CommandRequirements.Kind.WRITE, ChunkCommands::moveRequest, this::moveChunk),
-                InternalCommand.of("moveRange", CommandRequirements.Kind.WRITE, ChunkCommands::rangeRequest, this::moveRange));
+                InternalCommand.spelled(
+                        "moveChunk", CommandRequirements.Kind.WRITE, ChunkCommands::moveRequest, this::moveChunk),
+                InternalCommand.of(
+                        "moveRange", CommandRequirements.Kind.WRITE, ChunkCommands::rangeRequest, this::moveRange));
     }
 
     private static SplitRequest splitRequest(Fields fields) {

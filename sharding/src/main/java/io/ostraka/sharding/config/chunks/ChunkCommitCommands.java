@@ -1,5 +1,8 @@
 package io.ostraka.sharding.config.chunks;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
@@ -9,9 +12,6 @@ import io.ostraka.sharding.protocol.ChunkRequests.MoveTopChunkRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.CommitMoveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveDecisionRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.SettleMoveRequest;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonBoolean;
@@ -44,8 +44,13 @@ public final class ChunkCommitCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of(CommitSplitRequest.NAME, CommandRequirements.Kind.WRITE, CommitSplitRequest::parse, this::split),
-                InternalCommand.of(MarkJumboRequest.NAME, CommandRequirements.Kind.WRITE, MarkJumboRequest::parse, this::jumbo),
+                InternalCommand.of(
+                        CommitSplitRequest.NAME,
+                        CommandRequirements.Kind.WRITE,
+                        CommitSplitRequest::parse,
+                        this::split),
+                InternalCommand.of(
+                        MarkJumboRequest.NAME, CommandRequirements.Kind.WRITE, MarkJumboRequest::parse, this::jumbo),
                 InternalCommand.of(
                         CommitMoveRequest.NAME,
                         CommandRequirements.Kind.CONTROL,
@@ -67,7 +72,10 @@ public final class ChunkCommitCommands {
                         (request, _) -> decision(
                                 services.plans().decision(request.plan()).name())),
                 InternalCommand.of(
-                        MoveTopChunkRequest.NAME, CommandRequirements.Kind.WRITE, MoveTopChunkRequest::parse, this::moveTop));
+                        MoveTopChunkRequest.NAME,
+                        CommandRequirements.Kind.WRITE,
+                        MoveTopChunkRequest::parse,
+                        this::moveTop));
     }
 
     private BsonDocument split(CommitSplitRequest request, Operation operation) {

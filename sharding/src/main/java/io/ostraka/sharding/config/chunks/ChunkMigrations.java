@@ -5,6 +5,8 @@ import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
@@ -24,8 +26,6 @@ import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.MovePrimary;
 import io.ostraka.sharding.protocol.ChunkRequests.DataSizesRequest;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

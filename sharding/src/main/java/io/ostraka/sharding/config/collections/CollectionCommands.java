@@ -6,6 +6,13 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.request.CatalogRequests.ClusterDropCollectionRequest;
+import io.ostraka.command.request.CatalogRequests.ClusterDropDatabaseRequest;
+import io.ostraka.command.request.CatalogRequests.ClusterRenameRequest;
+import io.ostraka.command.request.CollectionUuid;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.CollectionRow;
@@ -18,13 +25,6 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.DropCollection;
 import io.ostraka.sharding.ddl.DropDatabase;
 import io.ostraka.sharding.ddl.RenameCollection;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.CatalogRequests.ClusterDropCollectionRequest;
-import io.ostraka.command.request.CatalogRequests.ClusterDropDatabaseRequest;
-import io.ostraka.command.request.CatalogRequests.ClusterRenameRequest;
-import io.ostraka.command.request.CollectionUuid;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +68,10 @@ public final class CollectionCommands {
                         ClusterDropDatabaseRequest::parse,
                         (request, operation) -> dropDatabase(request.database(), operation)),
                 InternalCommand.of(
-                        ClusterRenameRequest.NAME, CommandRequirements.Kind.WRITE, ClusterRenameRequest::parse, this::rename),
+                        ClusterRenameRequest.NAME,
+                        CommandRequirements.Kind.WRITE,
+                        ClusterRenameRequest::parse,
+                        this::rename),
                 InternalCommand.of(
                         "setAllowMigrations",
                         CommandRequirements.Kind.WRITE,

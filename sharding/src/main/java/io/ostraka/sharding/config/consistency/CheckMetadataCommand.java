@@ -1,5 +1,9 @@
 package io.ostraka.sharding.config.consistency;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.request.CatalogRequests.CheckMetadataRequest;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.DatabaseRow;
@@ -13,10 +17,6 @@ import io.ostraka.sharding.consistency.MetadataCheck;
 import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.ReshardCollection;
 import io.ostraka.sharding.protocol.MembershipRequests.LocalCatalogRequest;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.CatalogRequests.CheckMetadataRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.ostraka.sharding.config.consistency;
 
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.loop.Loop;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

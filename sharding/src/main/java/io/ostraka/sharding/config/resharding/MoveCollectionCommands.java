@@ -5,6 +5,9 @@ import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
@@ -20,9 +23,6 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.ShardCollection;
 import io.ostraka.sharding.ddl.UntrackCollection;
 import io.ostraka.sharding.protocol.DdlRequests.UntrackedRequest;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -87,7 +87,10 @@ public final class MoveCollectionCommands {
 
     private Command<?> abort(String name, Purpose purpose) {
         return InternalCommand.of(
-                name, CommandRequirements.Kind.WRITE, fields -> Namespace.parse(fields.ownString()), (namespace, operation) -> {
+                name,
+                CommandRequirements.Kind.WRITE,
+                fields -> Namespace.parse(fields.ownString()),
+                (namespace, operation) -> {
                     copies.abort(namespace, purpose, operation);
                     return new BsonDocument();
                 });

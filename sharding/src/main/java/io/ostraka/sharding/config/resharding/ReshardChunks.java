@@ -6,6 +6,8 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 import static io.ostraka.core.error.ErrorCode.RANGE_OVERLAP_CONFLICT;
 import static io.ostraka.core.error.ErrorCode.TOO_FEW_SPLIT_POINTS;
 
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
@@ -17,8 +19,6 @@ import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.Distribution;
 import io.ostraka.sharding.ddl.InitialChunks;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardSampleRequest;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,11 @@ package io.ostraka.sharding.config.resharding;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.CollectionUuid;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.CollectionRow;
@@ -11,11 +16,6 @@ import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.HashSelection;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardingIsOpenRequest;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.CollectionUuid;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonBoolean;
@@ -58,7 +58,8 @@ public final class ReshardCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of("reshardCollection", CommandRequirements.Kind.WRITE, ReshardCommands::request, this::reshard),
+                InternalCommand.of(
+                        "reshardCollection", CommandRequirements.Kind.WRITE, ReshardCommands::request, this::reshard),
                 InternalCommand.of(
                         "abortReshardCollection",
                         CommandRequirements.Kind.WRITE,

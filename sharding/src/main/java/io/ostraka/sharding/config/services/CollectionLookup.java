@@ -3,10 +3,10 @@ package io.ostraka.sharding.config.services;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
+import io.ostraka.command.request.CollectionUuid;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.sharding.catalog.CollectionRow;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.command.request.CollectionUuid;
 import java.util.Optional;
 import java.util.UUID;
 import org.bson.BsonBinary;

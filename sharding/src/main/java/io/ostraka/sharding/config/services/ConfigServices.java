@@ -1,5 +1,7 @@
 package io.ostraka.sharding.config.services;
 
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
@@ -12,8 +14,6 @@ import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.remote.ShardCaller;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
 import java.util.List;
 import org.bson.BsonDocument;
 

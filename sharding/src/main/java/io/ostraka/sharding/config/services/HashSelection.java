@@ -3,11 +3,11 @@ package io.ostraka.sharding.config.services;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.HashVersion;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.protocol.IndexRequests.HashVersionRequest;
-import io.ostraka.core.operation.Operation;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 

@@ -2,15 +2,15 @@ package io.ostraka.sharding.config.shards;
 
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.stats.TransitionCounters;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -59,13 +59,18 @@ public final class DrainCommands {
                         CommandRequirements.Kind.WRITE,
                         _ -> ShardId.CONFIG,
                         (id, operation) -> remove(id, operation)),
-                InternalCommand.of("transitionFromDedicatedConfigServer", CommandRequirements.Kind.WRITE, _ -> 1, this::becomeShard),
+                InternalCommand.of(
+                        "transitionFromDedicatedConfigServer",
+                        CommandRequirements.Kind.WRITE,
+                        _ -> 1,
+                        this::becomeShard),
                 step("startShardDraining", (id, _) -> {
                     boolean unused = draining.start(id);
                 }),
                 step("stopShardDraining", (id, _) -> draining.stop(id)),
                 step("commitShardRemoval", this::commit),
-                InternalCommand.of("shardDrainingStatus", CommandRequirements.Kind.READ, DrainCommands::named, this::status),
+                InternalCommand.of(
+                        "shardDrainingStatus", CommandRequirements.Kind.READ, DrainCommands::named, this::status),
                 InternalCommand.of(
                         "getTransitionToDedicatedConfigServerStatus",
                         CommandRequirements.Kind.READ,

@@ -8,8 +8,12 @@ import static io.ostraka.core.error.ErrorCode.SHARD_KEY_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.ZONE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.ZONE_STILL_IN_USE;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
@@ -20,10 +24,6 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -66,9 +66,18 @@ public final class ZoneCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of("addShardToZone", CommandRequirements.Kind.WRITE, ZoneCommands::shardRequest, this::add),
-                InternalCommand.of("removeShardFromZone", CommandRequirements.Kind.WRITE, ZoneCommands::shardRequest, this::remove),
-                InternalCommand.of("updateZoneKeyRange", CommandRequirements.Kind.WRITE, ZoneCommands::rangeRequest, this::update));
+                InternalCommand.of(
+                        "addShardToZone", CommandRequirements.Kind.WRITE, ZoneCommands::shardRequest, this::add),
+                InternalCommand.of(
+                        "removeShardFromZone",
+                        CommandRequirements.Kind.WRITE,
+                        ZoneCommands::shardRequest,
+                        this::remove),
+                InternalCommand.of(
+                        "updateZoneKeyRange",
+                        CommandRequirements.Kind.WRITE,
+                        ZoneCommands::rangeRequest,
+                        this::update));
     }
 
     private static ShardRequest shardRequest(Fields fields) {
