@@ -63,6 +63,11 @@ values
   { $indexOfBytes: ["abc", "c", -1] } -> fails Location40097
   { $indexOfCP: ["$s", "l"] } -> 2
   { $indexOfCP: ["abcabc", "c", 3] } -> 5
+  { $indexOfCP: ["abc", "bc", 0, 2] } -> 1
+  { $indexOfCP: ["abc", "bc", 0, 1] } -> -1
+  { $indexOfBytes: ["abc", "bc", 0, 2] } -> -1
+  { $indexOfCP: ["a", "", 1] } -> -1
+  { $indexOfCP: ["", ""] } -> 0
   { $indexOfCP: ["$gone", "c"] } -> null
   { $indexOfCP: ["$i", "c"] } -> fails Location40093
   { $indexOfCP: ["abc", "$i"] } -> fails Location40094

@@ -4,14 +4,18 @@ import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.query.value.Arithmetic;
 import io.ostraka.query.value.Values;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
@@ -32,7 +36,7 @@ final class AggregationDifferences {
 
     private static final Pattern LENIENT_DATE =
             Pattern.compile("T\\d:\\d\\d ?pm|\\d \\d+\", \"format\": \"[^\"]*%Z|\"format\": \"%Y %[^mbB] %d\"");
-    private static final Pattern WRAPPED_KEY = Pattern.compile("\\{\"\": \\{\"\\$m(in|ax)Key");
+    private static final Pattern WRAPPED_KEY = Pattern.compile("\\{:(M(in|ax)Key)}");
     private static final Pattern LENIENT_MESSAGE =
             Pattern.compile("used to partition cannot evaluate|Unrecognized window function, \\$mergeObjects");
     private static final Pattern LONG_MONTH_NAME = Pattern.compile("\"\\d{4}-[A-Za-z]{5,}-\\d");
@@ -54,7 +58,9 @@ final class AggregationDifferences {
         String command = difference.input().commands().getFirst().toJson();
         if (LENIENT_DATE.matcher(command).find()
                 && !difference.ostraka().failed()
-                && (difference.mongodb().failed() || command.contains("onError"))) {
+                && (difference.mongodb().failed()
+                        ? difference.mongodb().codes().equals(List.of(241))
+                        : command.contains("onError"))) {
             return Optional.of("Lenient date strings");
         }
         return switch (difference.kind()) {
@@ -84,16 +90,18 @@ final class AggregationDifferences {
                 && differsOnlyBy(difference, AggregationDifferences::drifted)) {
             return Optional.of("Sliding window statistics");
         }
-        if (command.contains("\"format\": \"%Y %j %d\"")) {
+        if (command.contains("\"format\": \"%Y %j %d\"") && differsOnlyBy(difference, AggregationDifferences::dates)) {
             return Optional.of("%j in $dateFromString");
         }
         if (command.contains("\"defaults\"") && differsOnlyBy(difference, AggregationDifferences::droppedNull)) {
             return Optional.of("Missing defaults of $zip");
         }
-        if (command.contains("\"startOfWeek\": null") && differsOnlyBy(difference, (theirs, _) -> theirs.isNull())) {
+        if (command.contains("\"startOfWeek\": null")
+                && !command.contains("\"unit\": \"week\"")
+                && differsOnlyBy(difference, (theirs, _) -> theirs.isNull())) {
             return Optional.of("startOfWeek: null");
         }
-        if (LONG_MONTH_NAME.matcher(command).find()) {
+        if (LONG_MONTH_NAME.matcher(command).find() && differsOnlyBy(difference, (_, ours) -> ours.isDateTime())) {
             return Optional.of("Lenient date strings");
         }
         if (command.contains("$replaceAll")
@@ -106,7 +114,10 @@ final class AggregationDifferences {
         if (CHOOSING.matcher(command).find() && differsOnlyBy(difference, ValueOrder::equal)) {
             return Optional.of("Choice among equal values");
         }
-        if (DATES.matcher(command).find() && command.contains("\"$oid\": \"f")) {
+        if (DATES.matcher(command).find()
+                && command.contains("\"$oid\": \"f")
+                && differsOnlyBy(
+                        difference, (theirs, ours) -> theirs.getBsonType() == ours.getBsonType() && !ours.isArray())) {
             return Optional.of("Dates of ObjectIds after 2038");
         }
         if (DATE_ADD.matcher(command).find() && differsOnlyBy(difference, AggregationDifferences::lostSecond)) {
@@ -120,20 +131,31 @@ final class AggregationDifferences {
                                 && Math.abs(Values.toDouble(ours)) >= 1e34)) {
             return Optional.of("$ceil and $floor of huge decimals");
         }
-        if (SORT_THROUGH_ARRAY.matcher(command).find() && !command.contains("$sortArray")) {
+        if (SORT_THROUGH_ARRAY.matcher(command).find()
+                && !command.contains("$sortArray")
+                && agreeOn(difference, document -> document.get("_id", BsonNull.VALUE))) {
             return Optional.of("Paths through arrays in sortBy");
         }
         if (command.contains("$densify")
-                && (densifiesFromMonthEnd(command) || mixesNullAndMissingPartitions(difference, command))) {
+                && (densifiesFromMonthEnd(command) || mixesNullAndMissingPartitions(difference, command))
+                && storedDocuments(difference.mongodb()).equals(storedDocuments(difference.ostraka()))) {
             return Optional.of("Duplicates in $densify");
         }
-        if (differsOnlyBy(difference, (theirs, _) -> theirs.equals(new BsonDouble(Double.MIN_NORMAL)))) {
+        if (command.contains("$percentile")
+                && differsOnlyBy(
+                        difference,
+                        (theirs, ours) -> theirs.equals(new BsonDouble(Double.MIN_NORMAL))
+                                && ours.isDouble()
+                                && ours.asDouble().getValue() < Double.MIN_NORMAL)) {
             return Optional.of("Largest percentile");
         }
         if (dependsOnOrderOfTies(difference, command)) {
             return Optional.of("Choice among equal values");
         }
-        if (WRAPPED_KEY.matcher(difference.mongodb().replies().toString()).find()) {
+        if (WRAPPED_KEY
+                        .matcher(Report.text(new BsonArray(difference.mongodb().replies())))
+                        .find()
+                && unwrapped(difference.mongodb()).equals(unwrapped(difference.ostraka()))) {
             return Optional.of("MinKey and MaxKey in $group");
         }
         return Optional.empty();
@@ -151,10 +173,20 @@ final class AggregationDifferences {
     /** A range that ends at "current" separates documents with equal sort keys, whose order is unspecified. */
     private static boolean dependsOnOrderOfTies(Difference difference, String command) {
         Matcher window = CURRENT_IN_RANGE.matcher(command);
-        Set<BsonValue> seen = new TreeSet<>(ValueOrder.ORDER);
-        return window.find()
-                && difference.input().data().get("@coll").stream()
-                        .anyMatch(document -> !seen.add(document.get(window.group(1), BsonNull.VALUE)));
+        if (!window.find()) {
+            return false;
+        }
+        Map<BsonValue, List<BsonValue>> idsByKey = new TreeMap<>(ValueOrder.ORDER);
+        for (BsonDocument document : difference.input().data().get("@coll")) {
+            idsByKey.computeIfAbsent(document.get(window.group(1), BsonNull.VALUE), _ -> new ArrayList<>())
+                    .add(document.get("_id"));
+        }
+        List<BsonValue> tied = idsByKey.values().stream()
+                .filter(ids -> ids.size() > 1)
+                .flatMap(List::stream)
+                .toList();
+        return !tied.isEmpty()
+                && agreeOn(difference, document -> tied.contains(document.get("_id")) ? document.get("_id") : document);
     }
 
     /** A variable of {@code let} without a value, or {@code on: "_id"} under a collation. */
@@ -162,7 +194,36 @@ final class AggregationDifferences {
         List<Integer> codes = difference.mongodb().codes();
         return (codes.equals(List.of(17276)) && command.contains("\"let\": {\"p\""))
                 || ((codes.equals(List.of(51183)) || codes.equals(List.of(51190)))
-                        && command.contains("\"on\": \"_id\""));
+                        && command.contains("\"on\": \"_id\"")
+                        && command.contains("\"collation\""));
+    }
+
+    private static Stream<BsonDocument> results(Outcome outcome) {
+        return outcome.replies().getLast().getArray("documents", new BsonArray()).stream()
+                .map(BsonValue::asDocument);
+    }
+
+    private static boolean agreeOn(Difference difference, Function<BsonDocument, BsonValue> part) {
+        return results(difference.mongodb())
+                .map(part)
+                .toList()
+                .equals(results(difference.ostraka()).map(part).toList());
+    }
+
+    /** Documents that {@code $densify} generates have no {@code _id}. */
+    private static List<BsonDocument> storedDocuments(Outcome outcome) {
+        return results(outcome).filter(document -> document.containsKey("_id")).toList();
+    }
+
+    private static List<String> unwrapped(Outcome outcome) {
+        return results(outcome)
+                .map(document -> WRAPPED_KEY.matcher(Report.text(document)).replaceAll("$1"))
+                .sorted()
+                .toList();
+    }
+
+    private static boolean dates(BsonValue theirs, BsonValue ours) {
+        return theirs.isDateTime() && ours.isDateTime();
     }
 
     private static boolean drifted(BsonValue theirs, BsonValue ours) {
@@ -202,7 +263,7 @@ final class AggregationDifferences {
                 <= 0;
     }
 
-    private static boolean differsOnlyBy(Difference difference, BiPredicate<BsonValue, BsonValue> tolerated) {
+    static boolean differsOnlyBy(Difference difference, BiPredicate<BsonValue, BsonValue> tolerated) {
         return agree(
                 new BsonArray(difference.mongodb().replies()),
                 new BsonArray(difference.ostraka().replies()),

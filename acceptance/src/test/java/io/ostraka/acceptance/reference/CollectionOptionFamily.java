@@ -2,6 +2,7 @@ package io.ostraka.acceptance.reference;
 
 import java.util.List;
 import java.util.Optional;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 
 /** A create, then collMod or a second create, followed by the listings. */
@@ -73,7 +74,12 @@ final class CollectionOptionFamily implements Family {
         boolean validator = mongodb.contains("'timeseries' is not allowed with 'validat")
                 || mongodb.contains("time-series collection: validat");
         boolean expiryIndex = difference.kind() == Difference.Kind.VALUE
-                && difference.ostraka().replies().toString().contains("\"t_1\"");
+                && AggregationDifferences.differsOnlyBy(
+                        difference,
+                        (theirs, ours) -> ours.isArray()
+                                && theirs.equals(new BsonArray(ours.asArray().stream()
+                                        .filter(index -> !index.toString().contains("\"t_1\""))
+                                        .toList())));
         if (validator || expiryIndex) {
             return Optional.of("Time series");
         }

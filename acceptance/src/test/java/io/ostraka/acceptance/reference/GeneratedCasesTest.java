@@ -104,7 +104,7 @@ class GeneratedCasesTest {
         Optional<String> subject = family.intentional(difference);
         if (subject.isPresent()) {
             subjects.add(subject.get());
-            report.count(family, "intentional " + difference.kind() + " (" + subject.get() + ")");
+            report.addDocumented(family, difference, subject.get());
         } else {
             report.add(family, difference, found -> Shrinker.shrink(family, found, input -> compare(family, input)));
         }

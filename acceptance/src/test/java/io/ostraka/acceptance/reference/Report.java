@@ -50,6 +50,15 @@ final class Report {
         }
     }
 
+    /** Counts a documented difference and keeps examples, so that the rule that recognized it can be reviewed. */
+    void addDocumented(Family family, Difference difference, String subject) {
+        String label = "intentional " + difference.kind() + " (" + subject + ")";
+        count(family, label);
+        if (groupSizes.merge("~ " + label, 1, Integer::sum) <= Integer.getInteger("reference.examples", 8)) {
+            examples.computeIfAbsent("~ " + label, key -> new LinkedHashSet<>()).add(describe(difference));
+        }
+    }
+
     String summary() {
         StringBuilder out = new StringBuilder();
         counts.forEach((family, labels) -> out.append(family + " " + labels + "\n"));

@@ -2,37 +2,41 @@ package io.ostraka.query.execute;
 
 import static io.ostraka.core.error.ErrorCode.DISTINCT_TOO_BIG;
 
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.collation.Collation;
-import java.util.List;
+import io.ostraka.query.run.OperatorMemory;
+import io.ostraka.query.run.RunContext;
 import java.util.TreeMap;
-import org.bson.BsonArray;
-import org.bson.BsonValue;
 
 /**
  * The different values of a path, for {@code distinct}: gathered from documents on a shard, and again from the shards'
  * answers on a router. An array stands for its elements. Values come in their order. One thread.
  */
-public final class DistinctValues {
+public final class DistinctValues implements AutoCloseable {
     /** Bytes the values may have together, as they are one reply. */
     private static final long BYTES_MAX = 16 << 20;
 
+    /** A tree node with the headers of its key and value. */
+    private static final long ENTRY_BYTES = 176;
+
+    /** A value exists as a key, as itself, and in the growing reply. */
+    private static final int COPIES = 2 + OperatorMemory.ENCODING_COPIES;
+
     private final FieldPath path;
     private final Collation collation;
-    private final TreeMap<KeyString, BsonValue> values = new TreeMap<>();
+    private final TreeMap<KeyString, RawDocument> values = new TreeMap<>();
+    private final OperatorMemory memory;
     private long bytes;
 
-    public DistinctValues(FieldPath path) {
-        this(path, Collation.SIMPLE);
-    }
-
-    /** @param collation of strings equal under it the first counts */
-    public DistinctValues(FieldPath path, Collation collation) {
+    /** Of strings that are equal in the context's collation, the first is kept. */
+    public DistinctValues(FieldPath path, RunContext context) {
         this.path = path;
-        this.collation = collation;
+        this.collation = context.collation();
+        this.memory = new OperatorMemory("distinct", context);
     }
 
     /** Takes in the values one document has. */
@@ -40,14 +44,26 @@ public final class DistinctValues {
         walk(document, 0);
     }
 
-    /** Takes in values that were gathered elsewhere. */
-    public void addAll(Iterable<BsonValue> gathered) {
-        gathered.forEach(value -> add(RawCursor.of(value)));
+    /** Adds the values of another server's reply. */
+    public void addReply(RawDocument reply) {
+        for (RawCursor value = reply.find("values").document().cursor(); value.next(); ) {
+            add(value);
+        }
     }
 
-    /** All values so far. */
-    public BsonArray values() {
-        return new BsonArray(List.copyOf(values.values()));
+    /** Returns {@code {values: [...]}}. */
+    public RawDocument reply() {
+        RawBuilder reply = new RawBuilder().openArray("values");
+        int position = 0;
+        for (RawDocument holder : values.values()) {
+            reply.value(Integer.toString(position++), holder.find(""));
+        }
+        return reply.close().build();
+    }
+
+    @Override
+    public void close() {
+        memory.close();
     }
 
     private void walk(RawDocument document, int part) {
@@ -86,7 +102,9 @@ public final class DistinctValues {
             if (bytes > BYTES_MAX) {
                 throw DISTINCT_TOO_BIG.because("distinct too big, 16mb cap");
             }
-            values.put(key, value.value());
+            memory.hold(values.size() * ENTRY_BYTES + COPIES * bytes);
+            values.put(
+                    key, new RawBuilder(value.valueSize() + 8).value("", value).build());
         }
     }
 }

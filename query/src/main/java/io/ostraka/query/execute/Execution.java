@@ -160,7 +160,7 @@ public final class Execution implements AutoCloseable {
                     new Operator.Fetching(fetch, keys, inputs.getFirst(), source, context, counters);
                 case PlanNode.ShardingFilter _ -> new Operator.Owned(inputs.getFirst(), source);
                 case PlanNode.SortMerge merge -> new SortMerging(merge, inputs, context);
-                case PlanNode.Or _ -> new Operator.Union(inputs);
+                case PlanNode.Or _ -> new Operator.Union(inputs, context);
                 case PlanNode.Sort sort -> new Sorting(sort, inputs.getFirst(), context);
                 case PlanNode.Skip(var unused, var count) -> new Operator.Skipping(inputs.getFirst(), count);
                 case PlanNode.Limit(var unused, var count) -> new Operator.Limiting(inputs.getFirst(), count);

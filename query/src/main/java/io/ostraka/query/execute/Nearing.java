@@ -16,13 +16,12 @@ import io.ostraka.query.index.IndexBounds;
 import io.ostraka.query.index.KeyRange;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.run.Metadata;
+import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.Set;
 
 /**
  * Documents by distance. Looks around the point, as far as a first distance, then four times as far each time, without the
@@ -41,7 +40,8 @@ final class Nearing extends Operator {
     private final NodeCounters counters;
     private final DocumentTest filter;
     private final double farthest;
-    private final Set<RecordId> seen = new HashSet<>();
+    private final SeenRecords seen;
+    private final OperatorMemory memory;
     private final PriorityQueue<Waiting> waiting =
             new PriorityQueue<>(Comparator.comparingDouble(Waiting::distance).thenComparing(Waiting::id));
     private Intervals looked = Intervals.NONE;
@@ -54,6 +54,8 @@ final class Nearing extends Operator {
         this.source = source;
         this.context = context;
         this.counters = counters;
+        this.seen = new SeenRecords(context);
+        this.memory = new OperatorMemory("The distance sort", context);
         this.filter = FilterCompiler.compile(node.filter(), context);
         Optional<PlaneCells> plane = node.index().method() instanceof AccessMethod.Planar planar
                 ? Optional.of(GeoBounds.cells(planar))
@@ -115,10 +117,17 @@ final class Nearing extends Operator {
         }
         GeoTests.nearest(document.get(), node.path(), near)
                 .ifPresent(found -> waiting.add(new Waiting(found.distance(), id)));
-        if ((waiting.size() + seen.size()) * WAITING_BYTES > context.limits().sortBytesMax()) {
+        if (waiting.size() * WAITING_BYTES > context.limits().sortBytesMax()) {
             throw QUERY_EXCEEDED_MEMORY_LIMIT_NO_DISK_USE_ALLOWED.because(
                     "The distance sort exceeded the memory limit of %d bytes. Limit the search with $maxDistance.",
                     context.limits().sortBytesMax());
         }
+        memory.hold(waiting.size() * WAITING_BYTES);
+    }
+
+    @Override
+    public void close() {
+        seen.close();
+        memory.close();
     }
 }

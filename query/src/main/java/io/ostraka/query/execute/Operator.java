@@ -1,7 +1,6 @@
 package io.ostraka.query.execute;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.key.RecordId;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
@@ -10,10 +9,8 @@ import io.ostraka.query.projection.Projector;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.sort.SortPattern;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** What one node of a plan becomes when it runs. */
 abstract class Operator implements Source.Walk<Row> {
@@ -128,12 +125,19 @@ abstract class Operator implements Source.Walk<Row> {
     /** One input after the other, each record once. */
     static final class Union extends Operator {
         private final List<Source.Walk<Row>> all;
-        private final Set<RecordId> seen = new HashSet<>();
+        private final SeenRecords seen;
         private int at;
 
-        Union(List<Source.Walk<Row>> inputs) {
+        Union(List<Source.Walk<Row>> inputs, RunContext context) {
             super(inputs);
             this.all = inputs;
+            this.seen = new SeenRecords(context);
+        }
+
+        @Override
+        public void close() {
+            seen.close();
+            super.close();
         }
 
         @Override

@@ -12,10 +12,8 @@ import io.ostraka.query.index.KeyRange;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
 import org.bson.BsonValue;
 
 /** The leaves of plans. */
@@ -68,7 +66,7 @@ final class Scans {
         /** Whether one document may have several entries: for its arrays, or for each of its paths. */
         private final boolean repeats;
         /** Records met before, where they may be met again. */
-        private final Set<RecordId> seen = new HashSet<>();
+        private final SeenRecords seen;
 
         private Source.Walk<Source.Entry> entries;
 
@@ -80,6 +78,7 @@ final class Scans {
             this.source = source;
             this.context = context;
             this.counters = counters;
+            this.seen = new SeenRecords(context);
             this.descending = scan.index().descending();
             this.repeats = scan.multikey() != 0 || scan.index().method() instanceof AccessMethod.Wildcard;
             this.ranges = (scan.backwards()
@@ -99,7 +98,7 @@ final class Scans {
                 }
                 Source.Entry entry = entries.next();
                 if (entry == null) {
-                    close();
+                    closeRange();
                     continue;
                 }
                 context.interruption().check();
@@ -123,6 +122,11 @@ final class Scans {
 
         @Override
         public void close() {
+            seen.close();
+            closeRange();
+        }
+
+        private void closeRange() {
             if (entries != null) {
                 entries.close();
                 entries = null;

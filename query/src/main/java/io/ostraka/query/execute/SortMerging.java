@@ -1,13 +1,10 @@
 package io.ostraka.query.execute;
 
 import io.ostraka.core.key.KeyString;
-import io.ostraka.core.key.RecordId;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.run.RunContext;
-import java.util.HashSet;
 import java.util.List;
 import java.util.PriorityQueue;
-import java.util.Set;
 
 /** Sorted inputs as one, each record once. */
 final class SortMerging extends Operator {
@@ -23,7 +20,7 @@ final class SortMerging extends Operator {
     private final List<Source.Walk<Row>> inputs;
     private final RunContext context;
     private final PriorityQueue<Head> heads = new PriorityQueue<>();
-    private final Set<RecordId> seen = new HashSet<>();
+    private final SeenRecords seen;
     private boolean started;
 
     SortMerging(PlanNode.SortMerge merge, List<Source.Walk<Row>> inputs, RunContext context) {
@@ -31,6 +28,13 @@ final class SortMerging extends Operator {
         this.merge = merge;
         this.inputs = inputs;
         this.context = context;
+        this.seen = new SeenRecords(context);
+    }
+
+    @Override
+    public void close() {
+        seen.close();
+        super.close();
     }
 
     private void pull(int input) {

@@ -147,7 +147,11 @@ final class StringFunctions {
         }
         int start = in.offsetByCodePoints(0, (int) from);
         int end = in.offsetByCodePoints(0, (int) to);
-        int found = in.substring(0, end).indexOf(what, start);
+        // $indexOfBytes needs the whole match before the end, and $indexOfCP only its start.
+        int found = (inBytes ? in.substring(0, end) : in).indexOf(what, start);
+        if (!inBytes && found >= end && length > 0) {
+            return new BsonInt32(-1);
+        }
         return new BsonInt32(found < 0 ? -1 : in.codePointCount(0, found));
     }
 

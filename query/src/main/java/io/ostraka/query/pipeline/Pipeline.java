@@ -205,6 +205,14 @@ public record Pipeline(List<Stage> stages) {
 
     /** Runs the stages of an update on one document. */
     public static RawDocument applyToOne(List<Stage> stages, RawDocument document, RunContext context) {
+        if (FieldPositions.areNeeded(stages)) {
+            FieldPositions positions = new FieldPositions(document);
+            RawDocument result = document;
+            for (Stage stage : stages) {
+                result = positions.after(stage, applyToOne(List.of(stage), result, context));
+            }
+            return result;
+        }
         return new Pipeline(stages)
                 .open(DocumentStream.of(List.of(document)), context)
                 .toList()

@@ -33,11 +33,11 @@ public record Projection(Mode mode, Branch root, BsonDocument source) {
     /** What happens to one field. */
     public sealed interface Node {}
 
-    record Keep() implements Node {}
+    public record Keep() implements Node {}
 
-    record Drop() implements Node {}
+    public record Drop() implements Node {}
 
-    record Computed(Expression expression) implements Node {}
+    public record Computed(Expression expression) implements Node {}
 
     /** {@code $slice} of a find: from {@code skip} (from the end if negative), {@code limit} elements. */
     record Slice(int skip, int limit) implements Node {}

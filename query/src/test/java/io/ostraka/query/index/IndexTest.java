@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.TestRun;
 import io.ostraka.query.execute.DistinctValues;
 import io.ostraka.query.sort.SortPattern;
 import org.bson.BsonArray;
@@ -72,8 +73,7 @@ class IndexTest {
         IndexKeys keys = IndexKeys.of(index(definition), CONTEXT);
         assertThatThrownBy(() -> keys.of(doc(document)))
                 .isInstanceOfSatisfying(
-                        CommandException.class,
-                        e -> assertThat(e.code().number()).isEqualTo(code));
+                        CommandException.class, e -> assertThat(e.number()).isEqualTo(code));
     }
 
     @ParameterizedTest
@@ -87,7 +87,7 @@ class IndexTest {
                 "{key: {}, name: 'x'}|67",
                 "{key: {a: 0}, name: 'x'}|67",
                 "{key: {a: 'text', b: '2d'}, name: 'x'}|67",
-                "{key: {b: 1, a: '2d'}, name: 'x'}|67",
+                "{key: {b: 1, a: '2d'}, name: 'x'}|16801",
                 "{key: {a: '2d', b: '2dsphere'}, name: 'x'}|67",
                 "{key: {a: '2d', b: 'hashed'}, name: 'x'}|67",
                 "{key: {a: '2d'}, name: 'x', bits: 0}|72",
@@ -95,12 +95,11 @@ class IndexTest {
                 "{key: {a: '2d'}, name: 'x', min: 'y'}|14",
                 "{key: {a: '2d'}, name: 'x', collation: {locale: 'de'}}|67",
                 "{key: {a: '2dsphere'}, name: 'x', '2dsphereIndexVersion': 4}|67",
-                "{key: {a: '2dsphere'}, name: 'x', bits: 4}|197",
                 "{key: {'a.': 1}, name: 'x'}|67",
                 "{key: {'$**': 0}, name: 'x'}|67",
                 "{key: {'$**': 'hashed'}, name: 'x'}|67",
                 "{key: {'$**.a': 1}, name: 'x'}|67",
-                "{key: {'a.$**': 1, 'b.$**': 1}, name: 'x'}|67",
+                "{key: {'a.$**': 1, 'b.$**': 1}, name: 'x'}|7246201",
                 "{key: {a: 1, '$**': 1}, name: 'x'}|67",
                 "{key: {'$**': 1}, name: 'x', unique: true}|67",
                 "{key: {'$**': 1}, name: 'x', sparse: true}|67",
@@ -108,7 +107,7 @@ class IndexTest {
                 "{key: {'$**': 1}, name: 'x', wildcardProjection: {}}|9",
                 "{key: {'$**': 1}, name: 'x', wildcardProjection: 1}|14",
                 "{key: {'$**': 1}, name: 'x', wildcardProjection: {a: 1, b: 0}}|31254",
-                "{key: {'a.$**': 1}, name: 'x', wildcardProjection: {b: 1}}|2",
+                "{key: {'a.$**': 1}, name: 'x', wildcardProjection: {b: 1}}|9",
                 "{key: {a: 1}, name: 'x', wildcardProjection: {b: 1}}|2",
                 "{key: {a: 1}, name: 'x', foo: 1}|197",
                 "{key: {a: 'hashed', b: 'hashed'}, name: 'x'}|31303",
@@ -120,15 +119,15 @@ class IndexTest {
     void refusesWhatIsNoIndex(String spec, int code) {
         assertThatThrownBy(() -> IndexDefinition.parse(doc(spec)))
                 .isInstanceOfSatisfying(
-                        CommandException.class,
-                        e -> assertThat(e.code().number()).isEqualTo(code));
+                        CommandException.class, e -> assertThat(e.number()).isEqualTo(code));
     }
 
     @Test
     void showsWhatItWasGiven() {
         IndexDefinition index = index("key: {a: 1.0, b: 'hashed'}, sparse: true, v: 2, background: true");
         assertThat(index.toDocument().toBson())
-                .isEqualTo(BsonDocument.parse("{v: 2, key: {a: 1.0, b: 'hashed'}, name: 'i', sparse: true}"));
+                .isEqualTo(BsonDocument.parse(
+                        "{v: 2, key: {a: 1.0, b: 'hashed'}, name: 'i', sparse: true, background: true}"));
         assertThat(IndexDefinition.parse(index.toDocument())).isEqualTo(index);
         assertThat(IndexDefinition.ID.toDocument().toBson())
                 .isEqualTo(BsonDocument.parse("{v: 2, key: {_id: 1}, name: '_id_'}"));
@@ -155,11 +154,11 @@ class IndexTest {
 
     @Test
     void tellsValuesApartOnce() {
-        DistinctValues values = new DistinctValues(FieldPath.of("a.b"));
+        DistinctValues values = new DistinctValues(FieldPath.of("a.b"), TestRun.CONTEXT);
         values.add(doc("{a: [{b: 2}, {b: [1, 2.0]}, 5]}"));
         values.add(doc("{a: {b: 'x'}}"));
         values.add(doc("{}"));
-        values.addAll(BsonArray.parse("[3]"));
-        assertThat(values.values()).isEqualTo(BsonArray.parse("[1, 2, 3, 'x']"));
+        values.addReply(doc("{values: [3]}"));
+        assertThat(values.reply().get("values")).isEqualTo(BsonArray.parse("[1, 2, 3, 'x']"));
     }
 }

@@ -298,14 +298,18 @@ class PlanTest {
         if (plan.isEmpty()) {
             return;
         }
-        DistinctValues found = new DistinctValues(FieldPath.of("a"));
+        DistinctValues found = new DistinctValues(FieldPath.of("a"), CONTEXT);
         run(plan.get(), source).forEach(found::add);
-        DistinctValues expected = new DistinctValues(FieldPath.of("a"));
+        DistinctValues expected = new DistinctValues(FieldPath.of("a"), CONTEXT);
         DocumentTest test = FilterCompiler.compile(filter, CONTEXT);
         documents.stream().filter(test::test).forEach(expected::add);
-        assertThat(found.values().stream().map(KeyString::of).toList())
+        assertThat(found.reply().get("values").asArray().stream()
+                        .map(KeyString::of)
+                        .toList())
                 .as(PlanPrinter.tree(plan.get()))
-                .isEqualTo(expected.values().stream().map(KeyString::of).toList());
+                .isEqualTo(expected.reply().get("values").asArray().stream()
+                        .map(KeyString::of)
+                        .toList());
     }
 
     private static IndexDefinition named(String name, String key) {

@@ -1,15 +1,10 @@
 package io.ostraka.router.command;
 
-import static io.ostraka.core.error.ErrorCode.DISTINCT_TOO_BIG;
-
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.command.request.DistinctRequest;
-import io.ostraka.command.request.RequestLimits;
-import io.ostraka.core.bson.RawBuilder;
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
@@ -24,8 +19,6 @@ import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Targeter;
 import java.util.List;
-import java.util.TreeSet;
-import org.bson.BsonValue;
 
 /** {@code distinct} on a cluster: the union of the shards' values, each once, in the order of values. */
 final class DistinctOnCluster implements Command<DistinctRequest> {
@@ -64,13 +57,14 @@ final class DistinctOnCluster implements Command<DistinctRequest> {
     }
 
     private RawDocument ofView(DistinctRequest request, ShownView view, Operation operation) {
-        DistinctValues values = new DistinctValues(FieldPath.of(request.key()), view.collation());
-        try (DocumentStream shown = aggregate.documents(AggregateRequest.of(request), view, operation)) {
+        try (DistinctValues values = new DistinctValues(
+                        FieldPath.of(request.key()), services.context(operation).with(view.collation()));
+                DocumentStream shown = aggregate.documents(AggregateRequest.of(request), view, operation)) {
             for (RawDocument document = shown.next(); document != null; document = shown.next()) {
                 values.add(document);
             }
+            return values.reply();
         }
-        return new RawBuilder().put("values", values.values()).build();
     }
 
     private RawDocument ofCollection(DistinctRequest request, Operation operation) {
@@ -87,22 +81,12 @@ final class DistinctOnCluster implements Command<DistinctRequest> {
                 .map(shard -> ShardRequest.read(
                         shard, routing.addVersions(Forward.of(operation), shard).build()))
                 .toList();
-        TreeSet<BsonValue> union =
-                new TreeSet<>(routing.collation(request.collation()).order());
-        for (RawDocument reply : services.gather().replies(request.database(), requests, operation)) {
-            RawCursor value = reply.find("values").document().cursor();
-            while (value.next()) {
-                union.add(value.value());
-            }
+        List<RawDocument> replies = services.gather().replies(request.database(), requests, operation);
+        try (DistinctValues union = new DistinctValues(
+                FieldPath.of(request.key()),
+                services.context(operation).with(routing.collation(request.collation())))) {
+            replies.forEach(union::addReply);
+            return union.reply();
         }
-        RawBuilder all = new RawBuilder().openArray("values");
-        int place = 0;
-        for (BsonValue value : union) {
-            all.put(Integer.toString(place++), value);
-            if (all.size() > RequestLimits.DOCUMENT_BYTES) {
-                throw DISTINCT_TOO_BIG.because("distinct too big, 16mb cap");
-            }
-        }
-        return all.close().build();
     }
 }

@@ -5,7 +5,6 @@ import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.command.request.DistinctRequest;
-import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
@@ -20,6 +19,7 @@ import io.ostraka.query.execute.Execution;
 import io.ostraka.query.execute.Row;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.RunContext;
 
 /**
  * Implements {@code distinct}.
@@ -61,9 +61,15 @@ public final class DistinctCommand implements Command<DistinctRequest> {
     public RawDocument run(DistinctRequest request, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
         Collation collation = reading.collation(namespace, request.collation());
-        Selection selection = Selection.of(
-                query(request, collation), reading.context(operation).with(collation));
-        DistinctValues values = new DistinctValues(FieldPath.of(request.key()), collation);
+        RunContext context = reading.context(operation).with(collation);
+        Selection selection = Selection.of(query(request, collation), context);
+        try (DistinctValues values = new DistinctValues(FieldPath.of(request.key()), context)) {
+            return collect(request, operation, selection, values);
+        }
+    }
+
+    private RawDocument collect(
+            DistinctRequest request, Operation operation, Selection selection, DistinctValues values) {
         if (reading.view(operation, new Namespace(request.database(), request.collection()))
                 .isPresent()) {
             try (DocumentStream shown = aggregate.documents(AggregateRequest.of(request), operation)) {
@@ -71,7 +77,7 @@ public final class DistinctCommand implements Command<DistinctRequest> {
                     values.add(document);
                 }
             }
-            return new RawBuilder().put("values", values.values()).build();
+            return values.reply();
         }
         try (SnapshotOpener.Opened opened =
                 reading.open(operation, new Namespace(request.database(), request.collection()))) {
@@ -84,6 +90,6 @@ public final class DistinctCommand implements Command<DistinctRequest> {
                 }
             }
         }
-        return new RawBuilder().put("values", values.values()).build();
+        return values.reply();
     }
 }
