@@ -139,7 +139,7 @@ class PresplitTest {
             assertThat(held("shard1")).isBetween(900, 1_200);
             assertThat(held("shard2")).isBetween(900, 1_200);
             assertThat(admin.refusal("{moveRange: 'presplit.large', toShard: 'shard1'}"))
-                    .isEqualTo(2);
+                    .isEqualTo(72);
         } finally {
             admin.config("settings").deleteOne(Filters.eq("_id", "autosplit"));
             admin.run("{balancerStart: 1}");

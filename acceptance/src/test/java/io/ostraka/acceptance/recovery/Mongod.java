@@ -30,7 +30,7 @@ final class Mongod implements AutoCloseable {
                 directory.toString(),
                 "--port",
                 Integer.toString(port));
-        command.addAll(1, List.of(jvmOptions));
+        command.addAll(command.indexOf("-cp"), List.of(jvmOptions));
         command.addAll(options);
         process = ChildProcess.startCommand(command, line -> line.contains("\"id\": 23016"));
         client = MongoClients.create("mongodb://" + address() + "/?directConnection=true&retryWrites=false");
