@@ -308,7 +308,7 @@ class ProgramsTest {
         Files.writeString(bad, "net:\n  prt: 1\n", StandardCharsets.UTF_8);
         expect(2, "Did you mean net.port?", "mongod", "-f", bad.toString());
         Files.writeString(bad, "security:\n  authorization: enabled\n", StandardCharsets.UTF_8);
-        expect(2, "security.authorization.enabled", "mongod", "-f", bad.toString());
+        expect(2, "security.authorization in", "mongod", "-f", bad.toString());
         expect(0, "v8.0", "mongod", "--version");
         expect(0, "--configdb", "mongos", "--help");
     }
@@ -326,7 +326,7 @@ class ProgramsTest {
         try (ChildProcess first = server("mongod", "--dbpath", made("used").toString(), "--port", "0")) {
             expect(
                     48,
-                    "cannot be listened on",
+                    "is unavailable: Address",
                     "mongod",
                     "--dbpath",
                     made("other").toString(),
