@@ -129,11 +129,7 @@ public final class CoordinatorDriver implements AutoCloseable {
      */
     public BsonDocument run(Coordinator coordinator, Runnable check, Deadline deadline) {
         Running same = running.get(coordinator.id());
-        // One that has answered is over, though it may be here for a moment: what is asked for after it is another
-        // change.
-        boolean over =
-                same == null || same.result().isDone() && same.refusals().last().isEmpty();
-        if (!over && same.request().equals(coordinator.request())) {
+        if (same != null && isActive(same) && same.request().equals(coordinator.request())) {
             return await(same.result(), deadline);
         }
         locks.acquire(coordinator.holds(), deadline.atMost(limits.lockMillis));
@@ -162,6 +158,11 @@ public final class CoordinatorDriver implements AutoCloseable {
         } finally {
             locks.release(all);
         }
+    }
+
+    /** A finished operation stays registered briefly after its reply. It must not be joined or block the next request. */
+    private static boolean isActive(Running operation) {
+        return !operation.result().isDone() || operation.refusals().last().isPresent();
     }
 
     private void begin(Coordinator coordinator, Event first, Running mine) {
@@ -209,7 +210,9 @@ public final class CoordinatorDriver implements AutoCloseable {
 
     /** What the change of an id was asked for with, while it runs. */
     public Optional<BsonDocument> running(BsonDocument id) {
-        return Optional.ofNullable(running.get(id)).map(Running::request);
+        return Optional.ofNullable(running.get(id))
+                .filter(CoordinatorDriver::isActive)
+                .map(Running::request);
     }
 
     /** What keeps the running change of an id from going on, if it must and cannot. */
