@@ -77,7 +77,7 @@ class OverloadTest {
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             var data = data(mongod.client());
             for (int i = 0; i < 3; i++) {
-                data.insertOne(new Document("_id", i).append("a", Collections.nCopies(700_000, new Document("x", 1))));
+                data.insertOne(new Document("_id", i).append("a", Collections.nCopies(400_000, new Document("x", 1))));
             }
             Document update = Document.parse("{$inc: {'a.$[].x': 1}}");
             for (var result : IntStream.range(0, 3)
