@@ -11,10 +11,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.bson.Document;
 
 /** Members of one set in this JVM, each with its own port and folder, as {@code mongod --replSet} would start them. */
@@ -65,13 +63,10 @@ final class Members implements AutoCloseable {
         processes.set(number, start(number, 0));
     }
 
-    /** Takes the log of replication out of a stopped one's folder. */
-    void forgetLog(int number) throws IOException {
-        try (Stream<Path> all = Files.walk(folder.resolve("member" + number).resolve("raft"))) {
-            for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(each);
-            }
-        }
+    /** Prepares a stopped member to continue alone. */
+    void requestRecovery(int number) throws IOException {
+        Path member = folder.resolve("member" + number);
+        Files.move(member.resolve("raft"), member.resolve("raft.recover"));
     }
 
     /** Everything to all members; {@code more} are further options. */

@@ -349,7 +349,7 @@ class ReplicaSetTest {
                         .hasMessageContaining("docs/operations/recovery.md");
             }
             members.stop(0);
-            members.forgetLog(0);
+            members.requestRecovery(0);
             members.restart(0);
             try (MongoClient client = members.direct(0)) {
                 Awaiting.await(() -> states(status(client)).equals(List.of("PRIMARY")));

@@ -18,7 +18,10 @@ public final class RaftFolder {
 
     /** The group whose log is there. */
     public static Optional<UUID> group(Path memberFolder) {
-        Path folder = of(memberFolder);
+        return groupIn(of(memberFolder));
+    }
+
+    static Optional<UUID> groupIn(Path folder) {
         if (!Files.isDirectory(folder)) {
             return Optional.empty();
         }

@@ -103,6 +103,7 @@ public final class ReplicaSet {
             throw new FolderRefused("The directory " + parts.folder() + " belongs to replica set " + name.get()
                     + ". Start it with --replSet " + name.get() + ".");
         }
+        MajorityLossRecovery.runIfRequested(parts.folder(), parts.applier());
         MemberCalls calls = new MemberCalls(parts.opening().client(), parts.clock());
         Optional<UUID> incarnation = RaftFolder.group(parts.folder());
         boolean empty = parts.applier().applied().index() == 0;

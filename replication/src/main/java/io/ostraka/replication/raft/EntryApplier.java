@@ -7,7 +7,6 @@ import io.ostraka.replication.ReplicatedState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -131,18 +130,21 @@ final class EntryApplier extends BaseStateMachine {
             return;
         }
         LogPosition position = new LogPosition(incarnation, term, index);
-        LogPosition applied = state.applied();
-        boolean known = applied.incarnation().equals(incarnation) && position.isCoveredBy(applied);
-        if (!known) {
-            List<LogEntry> entries = RaftEntry.proposals(whole.get()).stream()
-                    .map(proposal -> new LogEntry(position, entry.term(), proposal))
-                    .toList();
-            state.apply(entries);
-        }
+        applyOnce(state, position, entry.term(), whole.get());
         if (entry.term() == term) {
             fates.applied(entry.batch(), position);
         } else {
             fates.voided(entry.batch());
+        }
+    }
+
+    /** Applies a complete batch unless the store already contains it. */
+    static void applyOnce(ReplicatedState state, LogPosition position, long proposalTerm, byte[] batch) {
+        LogPosition applied = state.applied();
+        if (!applied.incarnation().equals(position.incarnation()) || !position.isCoveredBy(applied)) {
+            state.apply(RaftEntry.proposals(batch).stream()
+                    .map(proposal -> new LogEntry(position, proposalTerm, proposal))
+                    .toList());
         }
     }
 

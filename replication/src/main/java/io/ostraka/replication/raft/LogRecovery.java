@@ -28,8 +28,11 @@ final class LogRecovery {
 
     private LogRecovery() {}
 
-    /** Recovers a group's directory. Throws {@link RaftFailure} if committed entries are missing. */
-    static void run(Path group, UUID incarnation, ReplicatedState state) throws IOException {
+    /**
+     * Recovers a group's directory and returns the index of its checkpoint, or -1. Throws {@link RaftFailure} if committed
+     * entries are missing.
+     */
+    static long run(Path group, UUID incarnation, ReplicatedState state) throws IOException {
         removeIncompleteFiles(group);
         Optional<Checkpoints.Checkpoint> checkpoint =
                 Checkpoints.list(group.resolve("sm")).stream().reduce((_, newer) -> newer);
@@ -54,6 +57,7 @@ final class LogRecovery {
                     checkpoint.get().path());
             state.restore(checkpoint.get().path());
         }
+        return checkpointIndex;
     }
 
     private static void removeIncompleteFiles(Path group) throws IOException {
@@ -116,13 +120,7 @@ final class LogRecovery {
     static Optional<RaftFailure> findDamagedSegment(Path group) {
         try {
             for (SegmentFile segment : SegmentFile.list(group)) {
-                SegmentFile.Contents contents = segment.scan();
-                if (segment.last().isPresent()
-                        && (contents.torn()
-                                || contents.lastIndex() < segment.last().getAsLong())) {
-                    return Optional.of(
-                            RaftFailure.damaged(segment.path(), "is damaged at offset " + contents.validBytes()));
-                }
+                segment.checkComplete(segment.scan());
             }
         } catch (RaftFailure damaged) {
             return Optional.of(damaged);

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
@@ -47,12 +48,18 @@ record SegmentFile(Path path, long first, OptionalLong last) {
 
     /** Verifies the checksums. Throws {@link RaftFailure} for any damage other than a torn final entry. */
     Contents scan() throws IOException {
+        return scan(_ -> {});
+    }
+
+    /** Verifies the checksums and passes each valid entry, with its length prefix, to {@code entries}. */
+    Contents scan(Consumer<ByteBuffer> entries) throws IOException {
         byte[] bytes = Files.readAllBytes(path);
         int valid = 0;
         long index = first - 1;
         if (Arrays.equals(HEADER, Arrays.copyOf(bytes, HEADER.length))) {
             valid = HEADER.length;
             for (int end = entryEnd(bytes, valid); end > 0; end = entryEnd(bytes, valid)) {
+                entries.accept(ByteBuffer.wrap(bytes, valid, end - valid));
                 valid = end;
                 index++;
             }
@@ -65,6 +72,13 @@ record SegmentFile(Path path, long first, OptionalLong last) {
             }
         }
         return new Contents(index, valid, torn);
+    }
+
+    /** Throws {@link RaftFailure} if this is a closed segment that holds less than its name says. */
+    void checkComplete(Contents contents) {
+        if (last.isPresent() && (contents.torn() || contents.lastIndex() < last.getAsLong())) {
+            throw RaftFailure.damaged(path, "is damaged at offset " + contents.validBytes());
+        }
     }
 
     /** Returns the end of the valid entry at an offset, or -1. */

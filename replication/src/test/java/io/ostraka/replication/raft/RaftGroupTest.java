@@ -187,6 +187,23 @@ class RaftGroupTest {
     }
 
     @Test
+    void replayAppliesEntriesThatAreNotKnownToBeCommitted() throws Exception {
+        Node survivor = leader(three());
+        String large = "x".repeat(5 << 20);
+        write(survivor, large);
+        cut.add(survivor.id);
+        CompletableFuture<Fate> tail = survivor.group.propose(leadership(survivor), "uncommitted".getBytes(UTF_8));
+        until(() -> survivor.group.leadership().isEmpty());
+        assertThat(tail).isNotDone();
+        survivor.stop();
+        assertThat(survivor.state.texts()).hasSize(1);
+        for (FileState state : List.of(survivor.state, survivor.state, new FileState(survivor.folder))) {
+            LogReplay.run(survivor.settings().folder().resolve(INCARNATION.toString()), INCARNATION, state);
+            assertThat(state.texts()).containsExactly(large, "uncommitted");
+        }
+    }
+
+    @Test
     void whenTheLeaderStopsAnotherLeadsAndNothingIsLost() throws Exception {
         List<Node> all = three();
         Node first = leader(all);
