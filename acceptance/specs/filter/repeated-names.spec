@@ -30,3 +30,9 @@ when { insert: "things", documents: [{ _id: 2, "_id~2": 3 }] }
 fails BadValue
 when { update: "things", updates: [{ q: { _id: 1 }, u: { _id: 1, "_id~2": 3 } }] }
 fails BadValue
+when { insert: "words", documents: [{ w: "a" }, { w: "b" }, { w: "B" }] }
+then { n: 3 }
+when { count: "words", query: { w: { "$regex~1": { $regularExpression: { pattern: "a", options: "i" } }, "$regex~2": "b" } } }
+then { n: 2 }
+when { count: "words", query: { w: { "$regex~1": { $regularExpression: { pattern: "a", options: "i" } }, "$regex~2": { $regularExpression: { pattern: "b", options: "m" } } } } }
+fails Location51074

@@ -115,3 +115,8 @@ when { insert: "articles", documents: [{ _id: 20, subject: "x", language: "kling
 fails Location17262
 when { createIndexes: "articles", indexes: [{ key: { author: "text" }, name: "second" }] }
 fails IndexOptionsConflict
+# A negated word also excludes documents in whose language it is a stop word.
+when { count: "articles", query: { $text: { $search: "cream -and", $language: "none" } } }
+then { n: 0 }
+when { count: "articles", query: { $text: { $search: "cream -and" } } }
+then { n: 1 }

@@ -29,3 +29,8 @@ when { findAndModify: "things", query: { a: 14 }, update: { $set: { f: 1 } }, up
 then { value: null }
 when { count: "things", query: { f: 1, _id: { $type: "objectId" } } }
 then { n: 5 }
+when { findAndModify: "things", query: { $or: [{ b: { $in: [] } }, { _id: 20 }] }, update: { $set: { g: 1 } }, upsert: true, new: true }
+then { value: { _id: 20, g: 1 } }
+differs Upserts with impossible conditions
+when { findAndModify: "things", query: { _id: 21, b: { $in: [] } }, update: { $set: { g: 1 } }, upsert: true, new: true }
+then { value: { _id: 21, g: 1 } }

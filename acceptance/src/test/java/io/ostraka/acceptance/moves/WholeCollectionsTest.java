@@ -153,6 +153,22 @@ class WholeCollectionsTest {
     }
 
     @Test
+    void bucketsAreReadOutsideThePrimaryShard(SharedCluster shared) {
+        Admin admin = new Admin(shared.client());
+        MongoDatabase database = shared.client().getDatabase("movedseries");
+        admin.run(Document.parse("{enableSharding: 'movedseries', primaryShard: 'shard0'}"));
+        database.runCommand(Document.parse("{create: 'weather', timeseries: {timeField: 'at', metaField: 'place'}}"));
+        database.getCollection("weather").insertOne(new Document("at", new Date(1)).append("place", "oslo"));
+        admin.run(Document.parse("{moveCollection: 'movedseries.weather', toShard: 'shard1'}"));
+        MongoCollection<Document> buckets = database.getCollection("system.buckets.weather");
+        assertThat(buckets.find().first()).containsEntry("meta", "oslo");
+        assertThat(buckets.distinct("meta", String.class)).containsExactly("oslo");
+        assertThat(buckets.countDocuments()).isOne();
+        assertThat(buckets.estimatedDocumentCount()).isOne();
+        database.drop();
+    }
+
+    @Test
     void whatCannotMoveIsRefused(SharedCluster shared) {
         MongoClient client = shared.client();
         Admin admin = new Admin(client);

@@ -1,14 +1,11 @@
 package io.ostraka.acceptance.reference;
 
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonNumber;
-import org.bson.BsonUndefined;
 import org.bson.BsonValue;
 
 /** The distinct command. */
@@ -46,23 +43,11 @@ final class DistinctFamily implements Family {
 
     /** With an index, MongoDB returns the keys of missing fields and empty arrays, and unwraps nested arrays. */
     @Override
-    public Optional<String> intentional(Difference difference) {
-        if (difference.kind() != Difference.Kind.VALUE
-                || !difference.input().setup().toString().contains("createIndexes")) {
-            return Optional.empty();
-        }
-        return leaves(difference.mongodb()).equals(leaves(difference.ostraka()))
-                ? Optional.of("distinct on an indexed field")
+    public Optional<Equivalent> equivalent(Case input) {
+        return input.setup().stream().anyMatch(command -> command.containsKey("createIndexes"))
+                ? Optional.of(new Equivalent(
+                        "distinct on an indexed field",
+                        new Case(List.of(), input.data(), input.commands(), input.traits())))
                 : Optional.empty();
-    }
-
-    private static Set<BsonValue> leaves(Outcome outcome) {
-        return leaves(outcome.replies().getLast().get("values"))
-                .filter(value -> !value.isNull() && !(value instanceof BsonUndefined))
-                .collect(Collectors.toSet());
-    }
-
-    private static Stream<BsonValue> leaves(BsonValue value) {
-        return value.isArray() ? value.asArray().stream().flatMap(DistinctFamily::leaves) : Stream.of(value);
     }
 }

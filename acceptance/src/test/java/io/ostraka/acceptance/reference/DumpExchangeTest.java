@@ -67,6 +67,7 @@ class DumpExchangeTest {
             SHARDING.forEach(command -> succeed(ostraka, command));
             assertSame(source, ostraka);
 
+            succeed(ostraka, "{moveCollection: '@db.old', toShard: '@shard2', $db: 'admin'}");
             tool("mongodump", servers.ostraka(), "--out=second");
             restore(servers.mongodb(false), "second");
             assertSame(source, target);

@@ -34,6 +34,14 @@ interface Family {
         return Optional.empty();
     }
 
+    /** A case with the same meaning that avoids a documented optimization of MongoDB, and the subject that documents it. */
+    record Equivalent(String subject, Case input) {}
+
+    /** A difference counts as documented if MongoDB's outcome for the equivalent case is exactly Ostraka's. */
+    default Optional<Equivalent> equivalent(Case input) {
+        return Optional.empty();
+    }
+
     /** Whether the shrinker may change fields of this name. Protects the fields that make a result deterministic. */
     default boolean shrinks(String field) {
         return !field.equals("_id");

@@ -101,13 +101,31 @@ class GeneratedCasesTest {
     }
 
     private void classify(Family family, Difference difference) {
-        Optional<String> subject = family.intentional(difference);
+        Optional<String> subject = family.intentional(difference).or(() -> explainedByEquivalent(family, difference));
         if (subject.isPresent()) {
             subjects.add(subject.get());
             report.addDocumented(family, difference, subject.get());
         } else {
-            report.add(family, difference, found -> Shrinker.shrink(family, found, input -> compare(family, input)));
+            report.add(
+                    family,
+                    difference,
+                    found -> Shrinker.shrink(
+                            family,
+                            found,
+                            input -> compare(family, input)
+                                    .filter(smaller -> explainedByEquivalent(family, smaller)
+                                            .isEmpty())));
         }
+    }
+
+    private Optional<String> explainedByEquivalent(Family family, Difference difference) {
+        return family.equivalent(difference.input())
+                .filter(equivalent -> {
+                    Case input = equivalent.input();
+                    return Difference.between(input, runners(input).mongodb().run(family, input), difference.ostraka())
+                            .isEmpty();
+                })
+                .map(Family.Equivalent::subject);
     }
 
     private Optional<Difference> compare(Family family, Case input) {

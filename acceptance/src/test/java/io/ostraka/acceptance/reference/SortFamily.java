@@ -9,6 +9,10 @@ final class SortFamily implements Family {
     public Case generate(Draw random, Draw shared) {
         String keys = random.join(
                 1, random.percent(25) ? 2 : 1, () -> "'" + Documents.path(random) + "': " + random.word("1 -1"));
+        if (random.percent(15)) {
+            keys = "'a.a': " + random.word("1 -1") + ", '" + random.word("a a.b a.a.b a.b.a") + "': "
+                    + random.word("1 -1");
+        }
         BsonDocument command = Draw.document(
                 "{find: '@coll', filter: {%s}, sort: {%s, _id: 1}, skip: %s, limit: %s}",
                 random.maybe(30, "'" + Documents.path(random) + "': {$gte: 1}"),

@@ -2,6 +2,9 @@ package io.ostraka.acceptance.reference;
 
 import java.util.List;
 import java.util.Optional;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
 
 /** Upserts into an empty collection, which build their document from the filter. */
 final class UpsertFamily implements Family {
@@ -28,9 +31,32 @@ final class UpsertFamily implements Family {
 
     @Override
     public Optional<String> intentional(Difference difference) {
-        boolean emptyList = difference.commandText().matches(".*\\$(in|nin|all)(~1)?:\\[].*,u:.*");
-        return emptyList
-                ? Optional.of("Upserts with redundant or impossible conditions")
-                : Updates.intentional(difference);
+        return Updates.intentional(difference);
+    }
+
+    /** The collection is empty, so a list of two patterns matches as little as an empty one, but MongoDB cannot tell. */
+    @Override
+    public Optional<Equivalent> equivalent(Case input) {
+        BsonDocument command = input.commands().getFirst().clone();
+        if (command.get("updates") instanceof BsonArray updates
+                && !updates.isEmpty()
+                && updates.getFirst() instanceof BsonDocument statement) {
+            statement.computeIfPresent("q", (_, filter) -> fillEmptyLists(filter));
+        }
+        return command.equals(input.commands().getFirst())
+                ? Optional.empty()
+                : Optional.of(
+                        new Equivalent("Upserts with impossible conditions", input.withCommands(List.of(command))));
+    }
+
+    private static BsonValue fillEmptyLists(BsonValue value) {
+        if (value instanceof BsonArray array) {
+            array.forEach(UpsertFamily::fillEmptyLists);
+        } else if (value instanceof BsonDocument document) {
+            document.replaceAll((name, operand) -> name.matches("\\$(in|all)(~\\d)?") && operand.equals(new BsonArray())
+                    ? BsonArray.parse("[/a/, /b/]")
+                    : fillEmptyLists(operand));
+        }
+        return value;
     }
 }

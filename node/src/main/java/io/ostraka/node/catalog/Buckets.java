@@ -50,12 +50,9 @@ public record Buckets(CollectionEntry series) {
 
     CollectionEntry view() {
         Namespace source = series.namespace();
-        BsonArray arguments = new BsonArray(List.of(
-                new BsonString("$$ROOT"),
-                new BsonDocument("$literal", series.options().get("timeseries"))));
-        BsonDocument stage = new BsonDocument("$replaceWith", new BsonDocument("$_internalPackBucket", arguments));
+
         BsonDocument options = new BsonDocument("viewOn", new BsonString(source.collection()))
-                .append("pipeline", new BsonArray(List.of(stage)));
+                .append("pipeline", new BsonArray(List.of(layout().packStage())));
         return CollectionEntry.shown(
                 1, new Namespace(source.database(), TimeSeries.BUCKETS_PREFIX + source.collection()), options);
     }

@@ -291,11 +291,17 @@ public final class FilterBounds {
     public static void demanded(Filter filter, BiConsumer<FieldPath, BsonValue> found) {
         switch (filter) {
             case Filter.And(var all) -> all.forEach(part -> demanded(part, found));
-            case Filter.Or(var any)
-            when any.size() == 1
-                    || (!any.isEmpty()
-                            && any.getFirst() instanceof Filter.Field
-                            && any.stream().allMatch(any.getFirst()::equals)) -> demanded(any.getFirst(), found);
+            case Filter.Or(var any) -> {
+                List<Filter> possible = any.size() == 1
+                        ? any
+                        : any.stream().filter(part -> !hasEmptyList(part)).toList();
+                if (possible.size() == 1
+                        || (!possible.isEmpty()
+                                && possible.getFirst() instanceof Filter.Field
+                                && possible.stream().allMatch(possible.getFirst()::equals))) {
+                    demanded(possible.getFirst(), found);
+                }
+            }
             case Filter.Field(var path, ValueTest.Compare(var comparison, var operand))
             when comparison == Comparison.EQUAL -> found.accept(path, operand);
             case Filter.Field(var path, ValueTest.In(var values, var patterns))
@@ -305,13 +311,19 @@ public final class FilterBounds {
                 found.accept(path, values.getFirst());
             case Filter.Field(var path, ValueTest.AllOf(var all)) ->
                 all.forEach(part -> demanded(new Filter.Field(path, part), found));
-            case Filter.Or _,
-                    Filter.Field _,
-                    Filter.Nor _,
-                    Filter.Expr _,
-                    Filter.Schema _,
-                    Filter.Text _,
-                    Filter.Always _ -> {}
+            case Filter.Field _, Filter.Nor _, Filter.Expr _, Filter.Schema _, Filter.Text _, Filter.Always _ -> {}
         }
+    }
+
+    /** Returns true if an empty {@code $in} or {@code $all} keeps the filter from matching anything. */
+    private static boolean hasEmptyList(Filter filter) {
+        return switch (filter) {
+            case Filter.And(var all) -> all.stream().anyMatch(FilterBounds::hasEmptyList);
+            case Filter.Or(var any) -> any.stream().allMatch(FilterBounds::hasEmptyList);
+            case Filter.Field field ->
+                field.test().equals(new ValueTest.In(List.of(), List.of()))
+                        || field.test().equals(new ValueTest.AllOf(List.of()));
+            default -> false;
+        };
     }
 }

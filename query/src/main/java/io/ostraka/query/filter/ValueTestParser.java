@@ -100,13 +100,31 @@ public final class ValueTestParser {
             if (operator == null) {
                 throw BAD_VALUE.because("unknown operator: %s", name);
             }
-            if (name.equals("$regex")) {
-                // $regex and $options form one condition, so of several patterns only the last counts.
-                tests.removeIf(ValueTest.Matches.class::isInstance);
-            }
-            tests.add(operator.read(argument, document, within));
+            ValueTest test = operator.read(argument, document, within);
+            tests.add(
+                    test instanceof ValueTest.Matches pattern
+                            ? replacePattern(tests, pattern, document, within)
+                            : test);
         });
         return tests;
+    }
+
+    /** Repeated {@code $regex} operators form one condition: the last pattern, with the options of any one of them. */
+    private static ValueTest replacePattern(
+            List<ValueTest> tests, ValueTest.Matches last, BsonDocument beside, Within within) {
+        for (int i = 0; i < tests.size(); i++) {
+            if (tests.get(i) instanceof ValueTest.Matches earlier) {
+                tests.remove(i);
+                if (earlier.options().isEmpty() || beside.containsKey("$options") || within.stored()) {
+                    return last;
+                }
+                if (!last.options().isEmpty()) {
+                    throw ErrorCode.location(51074, "options set in both $regex and $options");
+                }
+                return checked(new ValueTest.Matches(last.pattern(), earlier.options()), within);
+            }
+        }
+        return last;
     }
 
     private static ValueTest compare(Comparison comparison, BsonValue operand) {

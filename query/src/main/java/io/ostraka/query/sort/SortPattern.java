@@ -6,7 +6,6 @@ import static io.ostraka.core.error.ErrorCode.SORT_DIRECTION_INVALID;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.KeyStringBuilder;
@@ -18,8 +17,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import org.bson.BsonNull;
-import org.bson.BsonUndefined;
 import org.bson.BsonValue;
 
 /**
@@ -140,10 +137,9 @@ public record SortPattern(List<Part> parts) {
     /** A key whose unsigned bytes order documents as this pattern does. */
     public KeyString keyOf(RawDocument document, Collation collation) {
         KeyStringBuilder builder = KeyString.builder();
-        for (Part part : parts) {
-            Extreme extreme = new Extreme(part.descending, collation);
-            extreme.walk(document, part.path, 0);
-            builder.add(extreme.best, part.descending);
+        RawCursor[] values = SortValues.of(parts, document, collation);
+        for (int i = 0; i < values.length; i++) {
+            builder.add(values[i], parts.get(i).descending);
         }
         return builder.build();
     }
@@ -151,10 +147,9 @@ public record SortPattern(List<Part> parts) {
     /** The values that order documents as this pattern does, as an array: under a collation what strings are compared by. */
     public RawDocument valuesOf(RawDocument document, Collation collation) {
         RawBuilder values = new RawBuilder();
-        for (int i = 0; i < parts.size(); i++) {
-            Extreme extreme = new Extreme(parts.get(i).descending, collation);
-            extreme.walk(document, parts.get(i).path, 0);
-            values.value(Integer.toString(i), extreme.best);
+        RawCursor[] found = SortValues.of(parts, document, collation);
+        for (int i = 0; i < found.length; i++) {
+            values.value(Integer.toString(i), found[i]);
         }
         return values.build();
     }
@@ -171,95 +166,5 @@ public record SortPattern(List<Part> parts) {
             }
         }
         return builder.build();
-    }
-
-    /** Finds the value that counts among those at a path. */
-    private static final class Extreme {
-        private static final RawCursor MISSING = RawCursor.of(BsonNull.VALUE);
-        private static final RawCursor EMPTY_ARRAY = RawCursor.of(new BsonUndefined());
-
-        private final boolean greatest;
-        private final Collation collation;
-        private RawCursor best;
-
-        private Extreme(boolean greatest, Collation collation) {
-            this.greatest = greatest;
-            this.collation = collation;
-        }
-
-        private void walk(RawDocument document, FieldPath path, int part) {
-            RawCursor found = document.find(path.part(part));
-            if (found == null) {
-                offer(MISSING);
-            } else {
-                at(found, path, part);
-            }
-        }
-
-        private void at(RawCursor found, FieldPath path, int part) {
-            if (part == path.length() - 1) {
-                end(found);
-            } else if (found.isDocument()) {
-                walk(found.document(), path, part + 1);
-            } else if (found.isArray()) {
-                into(found, path, part + 1);
-            } else {
-                offer(MISSING);
-            }
-        }
-
-        private void into(RawCursor array, FieldPath path, int part) {
-            RawCursor positioned =
-                    path.index(part) < 0 ? null : array.document().find(path.part(part));
-            if (positioned != null) {
-                if (part == path.length() - 1) {
-                    offer(positioned.isArray() && positioned.document().isEmpty() ? EMPTY_ARRAY : positioned);
-                } else {
-                    at(positioned, path, part);
-                }
-                return;
-            }
-            RawCursor element = array.document().cursor();
-            boolean any = false;
-            while (element.next()) {
-                any = true;
-                if (element.isDocument()) {
-                    walk(element.document(), path, part);
-                } else {
-                    offer(MISSING);
-                }
-            }
-            if (!any) {
-                offer(MISSING);
-            }
-        }
-
-        private void end(RawCursor value) {
-            if (!value.isArray()) {
-                offer(value);
-                return;
-            }
-            RawCursor element = value.document().cursor();
-            boolean any = false;
-            while (element.next()) {
-                any = true;
-                offer(element.copy());
-            }
-            if (!any) {
-                offer(EMPTY_ARRAY);
-            }
-        }
-
-        private void offer(RawCursor found) {
-            RawCursor value = collation.fold(found);
-            if (best == null) {
-                best = value;
-                return;
-            }
-            int order = ValueOrder.compare(value, best);
-            if (greatest ? order > 0 : order < 0) {
-                best = value;
-            }
-        }
     }
 }

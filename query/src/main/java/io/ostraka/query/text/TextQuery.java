@@ -125,7 +125,8 @@ public record TextQuery(String search, Optional<String> language, boolean caseSe
                 Words tokenizer =
                         byLanguage.computeIfAbsent(Language.of(language).orElse(Language.NONE), Words::new);
                 List<Words.Word> words = tokenizer.of(text, care());
-                refused[0] |= words.stream().anyMatch(word -> parts.refused.contains(word.stem()));
+                refused[0] |= !parts.refused.isEmpty()
+                        && tokenizer.all(text, care()).stream().anyMatch(word -> parts.refused.contains(word.stem()));
                 found[0] |= words.stream().anyMatch(word -> parts.words.contains(word.stem()));
                 // Sensitivity decides whether a document matches, but never changes its score.
                 TextScore.add(

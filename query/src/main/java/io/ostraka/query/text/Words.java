@@ -37,6 +37,15 @@ final class Words {
 
     /** The words of a text, in their order. */
     List<Word> of(String text, Care care) {
+        return of(text, care, stopWords);
+    }
+
+    /** The words of a text, including its stop words. */
+    List<Word> all(String text, Care care) {
+        return of(text, care, CharArraySet.EMPTY_SET);
+    }
+
+    private List<Word> of(String text, Care care, CharArraySet skipped) {
         List<Word> words = new ArrayList<>();
         int start = -1;
         for (int i = 0; i <= text.length(); ) {
@@ -45,7 +54,7 @@ final class Words {
             if (within && start < 0) {
                 start = i;
             } else if (!within && start >= 0) {
-                add(text.substring(start, i), care, words);
+                add(text.substring(start, i), care, skipped, words);
                 start = -1;
             }
             i += Character.charCount(point);
@@ -64,9 +73,9 @@ final class Words {
                 || Character.getType(point) == Character.COMBINING_SPACING_MARK;
     }
 
-    private void add(String written, Care care, List<Word> words) {
+    private void add(String written, Care care, CharArraySet skipped, List<Word> words) {
         String lower = written.toLowerCase(Locale.ROOT).replace('\u2019', '\'');
-        if (!stopWords.contains(lower)) {
+        if (!skipped.contains(lower)) {
             String kept = stemmed(care.ofCase ? written : lower);
             words.add(new Word(care.ofCase ? written : lower, care.ofMarks ? kept : withoutMarks(kept)));
         }

@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
@@ -43,6 +45,15 @@ public record TimeSeries(String timeField, Optional<String> metaField, long roun
                 ? Optional.of(
                         new Namespace(buckets.database(), buckets.collection().substring(BUCKETS_PREFIX.length())))
                 : Optional.empty();
+    }
+
+    /** Returns the stage that turns each measurement into a bucket of one. */
+    public BsonDocument packStage() {
+        BsonDocument options = new BsonDocument("timeField", new BsonString(timeField))
+                .append("bucketRoundingSeconds", new BsonInt64(roundingSeconds));
+        metaField.ifPresent(name -> options.put("metaField", new BsonString(name)));
+        BsonArray arguments = new BsonArray(List.of(new BsonString("$$ROOT"), new BsonDocument("$literal", options)));
+        return new BsonDocument("$replaceWith", new BsonDocument("$_internalPackBucket", arguments));
     }
 
     /** Translates the field names of a shard key or chunk bound from those of buckets to those of measurements. */

@@ -97,6 +97,9 @@ final class AggregateOnCluster implements Command<AggregateRequest> {
             return BatchReply.first(request.namespace(), request.firstBatch()).finish(0);
         }
         return ShownView.reading(
+                services,
+                request.namespace(),
+                operation,
                 () -> opened(request, asSent(request, operation), false, operation),
                 view -> overView(request, view, false, operation));
     }

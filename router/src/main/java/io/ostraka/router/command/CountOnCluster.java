@@ -60,8 +60,12 @@ final class CountOnCluster implements Command<CountRequest> {
         if (ConfigPassage.concerns(request.database())) {
             return config.run(operation, true);
         }
-        long total =
-                ShownView.reading(() -> ofCollection(request, operation), view -> ofView(request, view, operation));
+        long total = ShownView.reading(
+                services,
+                request.namespace(),
+                operation,
+                () -> ofCollection(request, operation),
+                view -> ofView(request, view, operation));
         return new RawBuilder().put("n", number(total)).build();
     }
 

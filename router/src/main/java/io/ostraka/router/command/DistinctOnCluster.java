@@ -53,7 +53,12 @@ final class DistinctOnCluster implements Command<DistinctRequest> {
         if (ConfigPassage.concerns(request.database())) {
             return config.run(operation, true);
         }
-        return ShownView.reading(() -> ofCollection(request, operation), view -> ofView(request, view, operation));
+        return ShownView.reading(
+                services,
+                request.namespace(),
+                operation,
+                () -> ofCollection(request, operation),
+                view -> ofView(request, view, operation));
     }
 
     private RawDocument ofView(DistinctRequest request, ShownView view, Operation operation) {

@@ -76,6 +76,9 @@ final class FindOnCluster implements Command<FindRequest> {
             return config.open(operation, request.namespace(), request.firstBatch(), request.singleBatch());
         }
         return ShownView.reading(
+                services,
+                request.namespace(),
+                operation,
                 () -> ofCollection(request, operation),
                 view -> aggregate.overView(AggregateRequest.of(request), view, request.singleBatch(), operation));
     }

@@ -7,9 +7,13 @@ import static io.ostraka.core.error.ErrorCode.OPTION_NOT_SUPPORTED_ON_VIEW;
 import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.pipeline.Pipeline;
+import io.ostraka.query.timeseries.TimeSeries;
+import io.ostraka.router.gather.BucketNamespace;
+import io.ostraka.router.gather.ClusterServices;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -40,6 +44,24 @@ record ShownView(Namespace source, List<RawDocument> pipeline, Collation collati
             view = of(e.extra().getDocument("resolvedView"));
         }
         return asView.apply(view);
+    }
+
+    /** Also resolves {@code system.buckets} namespaces, which the primary shard knows only if it holds the time series. */
+    static <T> T reading(
+            ClusterServices services,
+            String namespace,
+            Operation operation,
+            Supplier<T> asCollection,
+            Function<ShownView, T> asView) {
+        if (!namespace.startsWith(TimeSeries.BUCKETS_PREFIX, namespace.indexOf('.') + 1)) {
+            return reading(asCollection, asView);
+        }
+        return BucketNamespace.resolve(services, Namespace.parse(namespace), operation)
+                .map(buckets -> asView.apply(new ShownView(
+                        buckets.series(),
+                        List.of(RawDocument.of(buckets.layout().packStage())),
+                        Collation.SIMPLE)))
+                .orElseGet(() -> reading(asCollection, asView));
     }
 
     private static ShownView of(BsonDocument resolved) {
