@@ -1,7 +1,7 @@
 package io.ostraka.acceptance.faults;
 
 import io.ostraka.acceptance.support.InProcess;
-import io.ostraka.node.write.OplogTrim;
+import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.RouterProcess;
 import io.ostraka.sharding.config.balancer.Balancer;
@@ -49,7 +49,7 @@ final class LossyCluster implements AutoCloseable {
                         SETS.get(member),
                         false,
                         resources,
-                        OplogTrim.Limits.DEFAULT,
+                        OplogTruncator.Limits.DEFAULT,
                         0,
                         Balancer.Limits.DEFAULT));
     }

@@ -14,9 +14,9 @@ import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.OplogTrim;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.sharding.loop.ClientLoad;
@@ -68,7 +68,7 @@ class RangeDeleterTest {
                 "shard0",
                 false,
                 StorageResources.open(StorageLimits.DEFAULT),
-                OplogTrim.Limits.DEFAULT,
+                OplogTruncator.Limits.DEFAULT,
                 0,
                 Balancer.Limits.DEFAULT);
         try (StorageResources _ = settings.resources();

@@ -3,8 +3,8 @@ package io.ostraka.acceptance.node;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.support.InProcess;
+import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
-import io.ostraka.node.write.OplogTrim;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.StartParameters;
 import io.ostraka.sharding.config.balancer.Balancer;
@@ -33,7 +33,7 @@ public final class OneNode implements AutoCloseable {
                         "rs0",
                         false,
                         resources,
-                        OplogTrim.Limits.DEFAULT,
+                        OplogTruncator.Limits.DEFAULT,
                         0,
                         Balancer.Limits.DEFAULT));
     }

@@ -16,7 +16,7 @@ import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.CuttingProxy;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.core.file.Directories;
-import io.ostraka.node.write.OplogTrim;
+import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageLimits;
@@ -216,7 +216,7 @@ class CrashPointsTest {
                         "rs",
                         waits,
                         resources,
-                        OplogTrim.Limits.ofMegabytes(4),
+                        OplogTruncator.Limits.ofMegabytes(4),
                         0,
                         Balancer.Limits.DEFAULT));
     }

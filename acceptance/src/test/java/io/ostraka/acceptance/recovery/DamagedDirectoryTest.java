@@ -18,9 +18,9 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.command.maintenance.Validation;
+import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.OplogTrim;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import io.ostraka.server.process.MemberProcess;
@@ -214,7 +214,7 @@ class DamagedDirectoryTest {
                         "rs",
                         waits,
                         resources,
-                        OplogTrim.Limits.DEFAULT,
+                        OplogTruncator.Limits.DEFAULT,
                         0,
                         Balancer.Limits.DEFAULT));
     }

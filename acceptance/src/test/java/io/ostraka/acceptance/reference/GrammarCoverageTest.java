@@ -2,8 +2,8 @@ package io.ostraka.acceptance.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.query.accumulator.AccumulatorKind;
 import io.ostraka.query.expression.ExpressionParser;
-import io.ostraka.query.pipeline.AccumulatorKind;
 import io.ostraka.query.pipeline.Pipeline;
 import java.util.Set;
 import java.util.regex.MatchResult;

@@ -4,7 +4,7 @@ import io.ostraka.acceptance.faults.LossyNetwork;
 import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.time.Ids;
-import io.ostraka.node.write.OplogTrim;
+import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.RouterProcess;
@@ -87,7 +87,7 @@ final class World implements AutoCloseable {
                             SETS.get(i),
                             false,
                             resources,
-                            OplogTrim.Limits.DEFAULT,
+                            OplogTruncator.Limits.DEFAULT,
                             0,
                             Balancer.Limits.DEFAULT,
                             (_, state, noOp, _) -> {

@@ -3,7 +3,7 @@ package io.ostraka.acceptance.support;
 import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
-import io.ostraka.node.write.OplogTrim;
+import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.StartParameters;
@@ -50,7 +50,14 @@ public final class InProcess {
         return MemberProcess.start(
                 settings(port, Optional.empty()),
                 new MemberProcess.Settings(
-                        kind, folder, set, true, resources, OplogTrim.Limits.DEFAULT, orphanDelayMillis, balancer));
+                        kind,
+                        folder,
+                        set,
+                        true,
+                        resources,
+                        OplogTruncator.Limits.DEFAULT,
+                        orphanDelayMillis,
+                        balancer));
     }
 
     /**

@@ -8,12 +8,12 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.set.SetConfig;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.write.Edit;
-import io.ostraka.node.write.Editor;
-import io.ostraka.node.write.OplogTrim;
+import io.ostraka.node.write.EditOutcome;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.run.RunContext;
@@ -251,7 +251,7 @@ public final class ReplicationBench {
                             "bench",
                             waits,
                             resources,
-                            OplogTrim.Limits.DEFAULT,
+                            OplogTruncator.Limits.DEFAULT,
                             0,
                             Balancer.Limits.DEFAULT));
         }
@@ -287,7 +287,7 @@ public final class ReplicationBench {
             RunContext context = primary.context(() -> {});
             FindQuery query =
                     FindQuery.of(FilterParser.parse(RawDocument.of(new BsonDocument("_id", new BsonInt64(id)))));
-            Editor.Outcome outcome = primary.editor()
+            EditOutcome outcome = primary.editor()
                     .one(COUNTERS, Selection.of(query, context), INCREMENT, Optional.empty(), operation);
             if (outcome.modified() != 1) {
                 throw new IllegalStateException("not incremented");

@@ -11,7 +11,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
-import io.ostraka.node.write.OplogTrim;
+import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.router.remote.ConfigServers;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.routing.RoutingCache;
@@ -111,7 +111,7 @@ public final class ScaleBench {
                         "config",
                         false,
                         resources,
-                        OplogTrim.Limits.DEFAULT,
+                        OplogTruncator.Limits.DEFAULT,
                         0,
                         Balancer.Limits.DEFAULT));
     }

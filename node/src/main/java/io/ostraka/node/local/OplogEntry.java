@@ -5,7 +5,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.change.OplogRow;
-import io.ostraka.node.write.CollectionWriter;
+import io.ostraka.node.collection.CollectionWriter;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonBinary;

@@ -13,35 +13,35 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.Applier;
 import io.ostraka.node.apply.RowCounters;
+import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.collection.TemporaryCollectionCleaner;
+import io.ostraka.node.crud.Editor;
+import io.ostraka.node.crud.Inserter;
+import io.ostraka.node.expiry.OplogTruncator;
+import io.ostraka.node.expiry.SessionExpiry;
+import io.ostraka.node.expiry.TtlMonitor;
+import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.local.FixedCollection;
 import io.ostraka.node.local.Oplog;
 import io.ostraka.node.local.Profiles;
+import io.ostraka.node.migration.MigrationWriter;
+import io.ostraka.node.migration.ReshardWriter;
 import io.ostraka.node.placement.PlacementGuard;
+import io.ostraka.node.prepared.PreparedReads;
+import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.set.LeaderTasks;
 import io.ostraka.node.set.RaftFolder;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetOpening;
+import io.ostraka.node.transaction.TransactionEnds;
+import io.ostraka.node.transaction.Transactions;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
-import io.ostraka.node.write.CollectionWriter;
-import io.ostraka.node.write.CopyWrite;
-import io.ostraka.node.write.DocumentExpiry;
-import io.ostraka.node.write.Editor;
-import io.ostraka.node.write.IndexWriter;
 import io.ostraka.node.write.Indexer;
-import io.ostraka.node.write.Inserter;
-import io.ostraka.node.write.MoverWrite;
-import io.ostraka.node.write.OplogTrim;
-import io.ostraka.node.write.OutCleanUp;
-import io.ostraka.node.write.PreparedReads;
 import io.ostraka.node.write.Proposer;
-import io.ostraka.node.write.SessionExpiry;
-import io.ostraka.node.write.SessionWriter;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.Terms;
-import io.ostraka.node.write.TransactionEnds;
-import io.ostraka.node.write.Transactions;
 import io.ostraka.node.write.Validators;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.run.RunContext;
@@ -86,6 +86,7 @@ public final class Member implements AutoCloseable {
     private final Views views;
     private final Profiles profiles;
     private final WriteParts parts;
+    private final Transactions transactions = new Transactions();
     private volatile LongSupplier oplogNeededFrom = () -> -1; // the greatest of all times, unsigned
     private final SpillFolder spilled;
     private final SpillSpace spill;
@@ -131,7 +132,7 @@ public final class Member implements AutoCloseable {
                 new Indexer(context(() -> {})),
                 Validators.in(() -> context(() -> {})),
                 settings.guard(),
-                new Transactions(),
+                transactions::overtaken,
                 settings.clock(),
                 settings.ids(),
                 false,
@@ -151,10 +152,11 @@ public final class Member implements AutoCloseable {
         tasks.add(tasks.supervised("oplog-trim", leadership -> trimOplog(during(leadership))));
         tasks.add(tasks.supervised(
                 "document-expiry",
-                leadership -> new DocumentExpiry(
-                                parts, () -> context(() -> {}), parameters.expiry(), during(leadership))
+                leadership -> new TtlMonitor(
+                                parts, editor(), () -> context(() -> {}), parameters.expiry(), during(leadership))
                         .run()));
-        tasks.add(tasks.supervised("out-clean-up", leadership -> new OutCleanUp(parts, during(leadership)).run()));
+        tasks.add(tasks.supervised(
+                "out-clean-up", leadership -> new TemporaryCollectionCleaner(parts, during(leadership)).run()));
         tasks.add(tasks.supervised("set-follows", leadership -> followConfig(during(leadership))));
         tasks.add(tasks.supervised(
                 "session-records",
@@ -175,7 +177,7 @@ public final class Member implements AutoCloseable {
     }
 
     private void trimOplog(Operation untilOver) {
-        new OplogTrim(parts, oplogBounds, () -> oplogNeededFrom.getAsLong(), untilOver).run();
+        new OplogTruncator(parts, oplogBounds, () -> oplogNeededFrom.getAsLong(), untilOver).run();
     }
 
     /** Brings the group to its configuration, again and again: a change may have found a member that was away. */
@@ -368,19 +370,19 @@ public final class Member implements AutoCloseable {
     }
 
     public Inserter inserter() {
-        return new Inserter(parts);
+        return new Inserter(parts, transactions);
     }
 
     public Editor editor() {
-        return new Editor(parts);
+        return new Editor(parts, transactions);
     }
 
     public Inserter inserter(Bypass bypass) {
-        return new Inserter(parts.bypassing(bypass.validation(), bypass.emptyTimestamps()));
+        return new Inserter(parts.bypassing(bypass.validation(), bypass.emptyTimestamps()), transactions);
     }
 
     public Editor editor(Bypass bypass) {
-        return new Editor(parts.bypassing(bypass.validation(), bypass.emptyTimestamps()));
+        return new Editor(parts.bypassing(bypass.validation(), bypass.emptyTimestamps()), transactions);
     }
 
     public CollectionWriter collections() {
@@ -421,12 +423,12 @@ public final class Member implements AutoCloseable {
 
     /** The multi-document transactions of clients. */
     public Transactions transactions() {
-        return parts.transactions();
+        return transactions;
     }
 
     /** Ends them. */
     public TransactionEnds transactionEnds() {
-        return parts.transactions().ends(parts);
+        return transactions.ends(parts);
     }
 
     /** What snapshots and causal reads must know of transactions that are prepared. */
@@ -439,13 +441,13 @@ public final class Member implements AutoCloseable {
         return new SessionWriter(parts);
     }
 
-    public MoverWrite mover() {
-        return new MoverWrite(parts);
+    public MigrationWriter mover() {
+        return new MigrationWriter(parts);
     }
 
-    /** Writes what one donor of a resharding sends; see {@link CopyWrite}. */
-    public CopyWrite copies(CopyWrite.Stream stream) {
-        return new CopyWrite(parts, stream);
+    /** Writes what one donor of a resharding sends; see {@link ReshardWriter}. */
+    public ReshardWriter copies(ReshardWriter.Stream stream) {
+        return new ReshardWriter(parts, stream);
     }
 
     /**

@@ -1,7 +1,7 @@
 package io.ostraka.node.member;
 
 import io.ostraka.command.admin.Parameters.Parameter;
-import io.ostraka.node.write.ExpirySchedule;
+import io.ostraka.node.expiry.TtlSchedule;
 import io.ostraka.query.run.QueryLimits;
 import java.time.Duration;
 import java.util.List;
@@ -12,11 +12,11 @@ public final class MemberParameters {
     /** What a sort or a group holds at the least, so that one document fits. */
     private static final long BYTES_MIN = 16L << 20;
 
-    private final ExpirySchedule expiry = new ExpirySchedule(ExpirySchedule.PAUSE);
+    private final TtlSchedule expiry = new TtlSchedule(TtlSchedule.PAUSE);
     private volatile QueryLimits limits = QueryLimits.DEFAULT;
     private volatile boolean diskUse = true;
 
-    ExpirySchedule expiry() {
+    TtlSchedule expiry() {
         return expiry;
     }
 
@@ -39,7 +39,7 @@ public final class MemberParameters {
                 Parameter.flag("ttlMonitorEnabled", true, expiry::turn),
                 Parameter.number(
                         "ttlMonitorSleepSecs",
-                        ExpirySchedule.PAUSE.toSeconds(),
+                        TtlSchedule.PAUSE.toSeconds(),
                         1,
                         Integer.MAX_VALUE,
                         seconds -> expiry.every(Duration.ofSeconds(seconds))),

@@ -2,9 +2,9 @@ package io.ostraka.node.member;
 
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.set.SetOpening;
-import io.ostraka.node.write.OplogTrim;
 import io.ostraka.replication.ReplicationLimits;
 import io.ostraka.storage.StorageResources;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ public record MemberSettings(
         Supplier<String> address,
         StorageResources resources,
         ReplicationLimits replication,
-        OplogTrim.Limits oplog,
+        OplogTruncator.Limits oplog,
         PlacementGuard guard,
         SetOpening opening,
         Clock clock,

@@ -15,7 +15,7 @@ import java.util.Optional;
  * Takes the oldest documents of a capped collection away while it is over its bounds: in the proposal that inserts others,
  * and in further ones where those are too many for it. The collection is locked exclusively. Safe for many threads.
  */
-final class CappedTrim {
+public final class CappedTrim {
     private final WriteParts parts;
 
     CappedTrim(WriteParts parts) {
@@ -23,7 +23,7 @@ final class CappedTrim {
     }
 
     /** Brings a collection within its bounds. */
-    void trim(CollectionEntry collection, Operation operation) {
+    public void trim(CollectionEntry collection, Operation operation) {
         boolean more = true;
         while (more) {
             LockSet locks = parts.terms().current().locks().begin().collection(collection.namespace(), true, operation);
@@ -50,7 +50,7 @@ final class CappedTrim {
      * @param added bytes of those
      * @return whether there is more to take than one proposal should
      */
-    boolean evict(View view, CollectionEntry collection, long documents, long added, ChangeList changes) {
+    public boolean evict(View view, CollectionEntry collection, long documents, long added, ChangeList changes) {
         if (collection.capped().isEmpty()) {
             return false;
         }

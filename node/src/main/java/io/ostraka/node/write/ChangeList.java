@@ -27,7 +27,7 @@ import java.util.UUID;
 import org.bson.BsonDocument;
 
 /** The Changes of one proposal being evaluated: records, index entries, counters and oplog rows kept in step. One thread. */
-final class ChangeList {
+public final class ChangeList {
     private final List<Change> changes = new ArrayList<>();
     private final Map<Integer, Change.Count> counts = new LinkedHashMap<>();
     private final Set<CatalogChange.AddMultikey> multikeys = new HashSet<>();
@@ -45,48 +45,48 @@ final class ChangeList {
      * @param wallMillis for the oplog rows
      * @param moved whether the mover writes: its rows are marked
      */
-    ChangeList(long wallMillis, boolean moved) {
+    public ChangeList(long wallMillis, boolean moved) {
         this.wallMillis = wallMillis;
         this.moved = moved;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return changes.isEmpty() && counts.values().stream().allMatch(Change.Count::isZero);
     }
 
     /** Documents put or deleted, book-keeping aside. */
-    int records() {
+    public int records() {
         return records;
     }
 
     /** What it has so far, counters aside. */
-    List<Change> soFar() {
+    public List<Change> soFar() {
         return changes;
     }
 
     /** About the bytes it will have in the log. */
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
     /** Sets the edit that the following updates are logged as. */
-    void editedBy(Edit edit) {
+    public void editedBy(Edit edit) {
         replaces = edit.replaces();
         operators = edit.operators();
     }
 
     /** Rows that follow are of this statement. */
-    void under(Optional<OplogRow.Statement> of) {
+    public void under(Optional<OplogRow.Statement> of) {
         statement = of;
     }
 
     /** What to do when the proposal was never appended. */
-    void whenRefused(Runnable action) {
+    public void whenRefused(Runnable action) {
         whenRefused = action;
     }
 
     /** What to do when the proposal was applied while its proposer still waited. */
-    void whenApplied(Runnable action) {
+    public void whenApplied(Runnable action) {
         whenApplied = action;
     }
 
@@ -102,12 +102,12 @@ final class ChangeList {
      * Puts a document of the server's own book-keeping, without a row in the oplog: whoever follows the oplog learns of it
      * from the rows of what it is about.
      */
-    void book(CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys) {
+    public void book(CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys) {
         putNew(collection, id, document, keys, true);
     }
 
     /** The same for one whose last field is to be the time of the proposal. */
-    void bookStamped(CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys) {
+    public void bookStamped(CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys) {
         changes.add(new Change.PutStamped(collection.ident(), id, document));
         bytes += document.size() + 16;
         keys.forEach(each -> add(collection, each, each.keys(), id));
@@ -115,7 +115,7 @@ final class ChangeList {
     }
 
     /** Adds what was evaluated before, to an empty list: rows name documents by their place. */
-    void again(List<Change> evaluated) {
+    public void again(List<Change> evaluated) {
         Check.that(changes.isEmpty(), "changes that were evaluated before come first");
         for (Change each : evaluated) {
             if (each instanceof Change.Count count) {
@@ -127,17 +127,18 @@ final class ChangeList {
     }
 
     /** The same over one that is there, whose keys stay as they are. */
-    void bookAgain(CollectionEntry collection, RecordId id, RawDocument before, RawDocument after) {
+    public void bookAgain(CollectionEntry collection, RecordId id, RawDocument before, RawDocument after) {
         int unused = put(collection, id, after);
         count(collection, DocumentSum.of(after).minus(DocumentSum.of(before)), true);
     }
 
     /** Takes such a document away. */
-    void unbook(CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys) {
+    public void unbook(CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys) {
         takeAway(collection, id, document, keys, true);
     }
 
-    void insert(CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys, boolean owned) {
+    public void insert(
+            CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys, boolean owned) {
         int at = putNew(collection, id, document, keys, owned);
         records++;
         row(collection, OplogRow.Kind.INSERT, id, document, at, Optional.empty(), Optional.empty());
@@ -147,13 +148,13 @@ final class ChangeList {
      * Puts a document of a collection nobody sees yet, without a row in the oplog: who follows the collection it is to
      * replace has seen it there.
      */
-    void copy(CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys) {
+    public void copy(CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys) {
         int unused = putNew(collection, id, document, keys, false);
         records++;
     }
 
     /** The same over one that is there. */
-    void copyOver(
+    public void copyOver(
             CollectionEntry collection,
             RecordId id,
             RawDocument before,
@@ -164,7 +165,7 @@ final class ChangeList {
     }
 
     /** Takes such a document away. */
-    void uncopy(CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys) {
+    public void uncopy(CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys) {
         takeAway(collection, id, document, keys, false);
         records++;
     }
@@ -177,7 +178,7 @@ final class ChangeList {
         return at;
     }
 
-    void update(
+    public void update(
             CollectionEntry collection,
             RecordId id,
             RawDocument before,
@@ -229,7 +230,8 @@ final class ChangeList {
         return at;
     }
 
-    void delete(CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys, boolean owned) {
+    public void delete(
+            CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys, boolean owned) {
         takeAway(collection, id, document, keys, owned);
         records++;
         row(collection, OplogRow.Kind.DELETE, id, document, -1, Optional.of(document), Optional.empty());
@@ -244,17 +246,17 @@ final class ChangeList {
     }
 
     /** Adds the entries of a document to one index and changes nothing else: an index build. */
-    void index(CollectionEntry collection, RecordId id, DocumentKeys keys) {
+    public void index(CollectionEntry collection, RecordId id, DocumentKeys keys) {
         add(collection, keys, keys.keys(), id);
     }
 
-    void catalog(CatalogChange change) {
+    public void catalog(CatalogChange change) {
         changes.add(new Change.OfCatalog(change));
         bytes += 512;
     }
 
     /** A row for something that is no document. */
-    void command(Namespace namespace, Optional<UUID> collection, BsonDocument command) {
+    public void command(Namespace namespace, Optional<UUID> collection, BsonDocument command) {
         row(new OplogRow.Header(
                 OplogRow.Kind.COMMAND,
                 namespace,
@@ -296,7 +298,7 @@ final class ChangeList {
      * @param proposals that have those rows
      * @param size of the rows
      */
-    void truncateOplog(long time, long proposals, long size) {
+    public void truncateOplog(long time, long proposals, long size) {
         changes.add(new Change.TruncateOplog(time));
         add(new Change.Count(Change.OPLOG, new DocumentSum(-proposals, -size, 0), DocumentSum.NONE));
     }
@@ -407,7 +409,7 @@ final class ChangeList {
     }
 
     /** All Changes, the counters last. */
-    List<Change> build() {
+    public List<Change> build() {
         List<Change> all = new ArrayList<>(changes);
         counts.values().stream().filter(count -> !count.isZero()).forEach(all::add);
         return all;

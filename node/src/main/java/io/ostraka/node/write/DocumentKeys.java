@@ -11,4 +11,4 @@ import java.util.Set;
  * @param keys at least one, unless the index leaves the document out; several where it holds arrays
  * @param multikey bit i is set where an array lies on the path of field i
  */
-record DocumentKeys(IndexEntry index, Set<KeyString> keys, long multikey) {}
+public record DocumentKeys(IndexEntry index, Set<KeyString> keys, long multikey) {}

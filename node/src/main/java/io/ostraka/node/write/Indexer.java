@@ -28,7 +28,7 @@ public final class Indexer {
      *
      * @throws io.ostraka.core.error.CommandException 171 CannotIndexParallelArrays and the like
      */
-    List<DocumentKeys> keys(CollectionEntry collection, RawDocument document) {
+    public List<DocumentKeys> keys(CollectionEntry collection, RawDocument document) {
         List<DocumentKeys> all = new ArrayList<>(collection.indexes().size());
         for (IndexEntry index : collection.indexes()) {
             index.checkWritable();
@@ -38,7 +38,7 @@ public final class Indexer {
     }
 
     /** The keys of a document in one index. */
-    DocumentKeys keys(IndexEntry index, RawDocument document) {
+    public DocumentKeys keys(IndexEntry index, RawDocument document) {
         IndexKeys.Keys keys = compiled(index).of(document);
         // Nearly always one.
         Set<KeyString> each =

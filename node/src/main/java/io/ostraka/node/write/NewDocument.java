@@ -15,9 +15,9 @@ import org.bson.BsonObjectId;
 import org.bson.BsonTimestamp;
 
 /** A client's document made ready to be stored: {@code _id} first, made if it is missing; empty timestamps filled. */
-final class NewDocument {
+public final class NewDocument {
     /** The largest document a client may store. */
-    static final int MAX_BYTES = 16 << 20;
+    public static final int MAX_BYTES = 16 << 20;
 
     private static final byte TIMESTAMP = 0x11;
 

@@ -40,7 +40,7 @@ public final class Proposer {
     }
 
     /** What is proposed from now on has at least this cluster time. */
-    void atLeast(BsonTimestamp time) {
+    public void atLeast(BsonTimestamp time) {
         clock.heard(time, true);
     }
 
@@ -74,7 +74,7 @@ public final class Proposer {
     }
 
     /** Others, whose changes are proposed right behind one's own. */
-    interface Company {
+    public interface Company {
         Company NONE = new Company() {
             @Override
             public List<ChangeList> changes() {
@@ -93,12 +93,12 @@ public final class Proposer {
     }
 
     /** The same together with others. */
-    void propose(LockSet locks, ChangeList changes, Company company, Operation operation) {
+    public void propose(LockSet locks, ChangeList changes, Company company, Operation operation) {
         propose(locks, changes, company, operation, _ -> {});
     }
 
     /** @param settled told of the fate before the locks are let go, whoever still waits; must not fail, nor wait */
-    void propose(LockSet locks, ChangeList changes, Operation operation, Consumer<Fate> settled) {
+    public void propose(LockSet locks, ChangeList changes, Operation operation, Consumer<Fate> settled) {
         propose(locks, changes, Company.NONE, operation, settled);
     }
 
@@ -135,7 +135,7 @@ public final class Proposer {
     }
 
     /** Waits for the fate of changes as {@link #propose} does. */
-    void await(LockSet locks, CompletableFuture<Fate> fate, ChangeList changes, Operation operation) {
+    public void await(LockSet locks, CompletableFuture<Fate> fate, ChangeList changes, Operation operation) {
         switch (awaitFate(locks, fate, operation)) {
             case Fate.Applied _ -> changes.applied();
             case Fate.Refused(var reason) -> {

@@ -37,7 +37,7 @@ public record SessionRecord(
         List<Run> runs,
         boolean committed) {
     /** Bytes of runs beyond which they are put away into a part, so that a long batch does not write them again and again. */
-    static final int RUNS_BYTES = 8 << 10;
+    public static final int RUNS_BYTES = 8 << 10;
 
     /** Statements of one answer. */
     public record Run(int first, int count, RawDocument answer) {
@@ -56,16 +56,16 @@ public record SessionRecord(
     }
 
     /** The record of a number that has changed nothing yet. */
-    static SessionRecord fresh(RawDocument lsid, long number) {
+    public static SessionRecord fresh(RawDocument lsid, long number) {
         return new SessionRecord(lsid, number, 0, Set.of(), 0, List.of(), false);
     }
 
     /** What a statement answered, where it is known without the parts. */
-    Optional<RawDocument> first(int statement) {
+    public Optional<RawDocument> first(int statement) {
         return first(runs, statement);
     }
 
-    static Optional<RawDocument> first(List<Run> runs, int statement) {
+    public static Optional<RawDocument> first(List<Run> runs, int statement) {
         for (Run run : runs) {
             if (run.has(statement)) {
                 return Optional.of(run.answer);
@@ -75,7 +75,7 @@ public record SessionRecord(
     }
 
     /** The same with further answers. */
-    SessionRecord with(Map<Integer, RawDocument> answers, Optional<UUID> collection, long now) {
+    public SessionRecord with(Map<Integer, RawDocument> answers, Optional<UUID> collection, long now) {
         List<Run> all = new ArrayList<>(runs);
         answers.forEach((statement, answer) -> add(all, new Run(statement, 1, answer)));
         Set<UUID> touched = new LinkedHashSet<>(collections);
@@ -93,12 +93,12 @@ public record SessionRecord(
     }
 
     /** Whether there are so many runs that they should be put away. */
-    boolean isFull() {
+    public boolean isFull() {
         return runs.size() > 1 && runs.stream().mapToInt(Run::size).sum() > RUNS_BYTES;
     }
 
     /** The same with its runs put away in one more part. */
-    SessionRecord emptied() {
+    public SessionRecord emptied() {
         return new SessionRecord(lsid, number, wallMillis, collections, parts + 1, List.of(), committed);
     }
 
@@ -130,7 +130,7 @@ public record SessionRecord(
         return putRuns(builder, runs).build();
     }
 
-    static RawBuilder putRuns(RawBuilder builder, List<Run> runs) {
+    public static RawBuilder putRuns(RawBuilder builder, List<Run> runs) {
         builder.openArray("stmts");
         for (int i = 0; i < runs.size(); i++) {
             Run run = runs.get(i);
@@ -173,7 +173,7 @@ public record SessionRecord(
         return new SessionRecord(lsid, number, wall, collections, parts, runs, committed);
     }
 
-    static List<Run> runs(RawCursor array) {
+    public static List<Run> runs(RawCursor array) {
         List<Run> runs = new ArrayList<>();
         RawCursor each = array.document().cursor();
         while (each.next()) {

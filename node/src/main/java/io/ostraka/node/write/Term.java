@@ -3,6 +3,7 @@ package io.ostraka.node.write;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.lock.LockTables;
+import io.ostraka.node.prepared.PreparedLocks;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.replication.Leadership;
@@ -43,27 +44,27 @@ public final class Term {
     }
 
     /** Transactions that wait for a decision; what they have locked was locked before anything else. */
-    PreparedLocks prepared() {
+    public PreparedLocks prepared() {
         return prepared;
     }
 
     /** Edits that wait for one document each. */
-    WaitingEdits waiting() {
+    public WaitingEdits waiting() {
         return waiting;
     }
 
     /** The greatest ident given so far. */
-    int highestIdent() {
+    public int highestIdent() {
         return lastIdent.get();
     }
 
     /** Records of sessions as they are stored. */
-    SessionCache sessions() {
+    public SessionCache sessions() {
         return sessions;
     }
 
     /** The greatest ident of before: what is made in this leadership has a greater one. */
-    int firstIdent() {
+    public int firstIdent() {
         return firstIdent;
     }
 
@@ -73,7 +74,7 @@ public final class Term {
     }
 
     /** A number for a write of many documents; see {@link io.ostraka.node.lock.LockSet#manyDocuments}. */
-    long nextMany() {
+    public long nextMany() {
         return lastMany.incrementAndGet();
     }
 

@@ -29,7 +29,7 @@ import org.bson.BsonValue;
  * Whether keys are free, in a View and among the documents of the same proposal. The keys are locked by the caller. One
  * thread.
  */
-final class UniqueCheck implements AutoCloseable {
+public final class UniqueCheck implements AutoCloseable {
     private record Taken(int index, KeyString key) {}
 
     private final View view;
@@ -40,30 +40,30 @@ final class UniqueCheck implements AutoCloseable {
     // One an index for all documents of the proposal: opening one costs more than moving it.
     private final Map<Integer, KeyLookup> looks = new HashMap<>();
 
-    UniqueCheck(View view, CollectionEntry collection) {
+    public UniqueCheck(View view, CollectionEntry collection) {
         this.view = view;
         this.collection = collection;
     }
 
     /** A check of a collection as it stands in the View. */
-    static UniqueCheck of(View view, CollectionEntry collection) {
+    public static UniqueCheck of(View view, CollectionEntry collection) {
         return new UniqueCheck(view, view.catalog().byIdent(collection.ident()).orElseThrow());
     }
 
     /** The collection as it stands in the View. */
-    CollectionEntry collection() {
+    public CollectionEntry collection() {
         return collection;
     }
 
     /** The keys to lock before this check can be believed. */
-    static List<IndexKey> toLock(List<DocumentKeys> keys) {
+    public static List<IndexKey> toLock(List<DocumentKeys> keys) {
         List<IndexKey> locks = new ArrayList<>();
         keys.forEach(each -> toLock(each, Set.of(), locks));
         return locks;
     }
 
     /** Adds those of one index that the document has not had before. */
-    static void toLock(DocumentKeys keys, Set<KeyString> before, List<IndexKey> to) {
+    public static void toLock(DocumentKeys keys, Set<KeyString> before, List<IndexKey> to) {
         if (keys.index().guardsKeys()) {
             for (KeyString key : keys.keys()) {
                 if (!before.contains(key)) {
@@ -79,7 +79,7 @@ final class UniqueCheck implements AutoCloseable {
      * @param before the keys it has had so far; empty for a new one
      * @throws CommandException 11000 DuplicateKey
      */
-    void take(RecordId id, List<DocumentKeys> keys, List<DocumentKeys> before) {
+    public void take(RecordId id, List<DocumentKeys> keys, List<DocumentKeys> before) {
         for (int i = 0; i < keys.size(); i++) {
             DocumentKeys each = keys.get(i);
             if (each.index().guardsKeys()) {
@@ -100,7 +100,7 @@ final class UniqueCheck implements AutoCloseable {
     }
 
     /** A document of this proposal gives its keys back. */
-    void free(RecordId id, List<DocumentKeys> before) {
+    public void free(RecordId id, List<DocumentKeys> before) {
         for (DocumentKeys each : before) {
             if (each.index().guardsKeys()) {
                 for (KeyString key : each.keys()) {

@@ -62,7 +62,7 @@ public final class Validators {
      *
      * @throws CommandException 121 DocumentValidationFailure, with what is wrong in {@code errInfo}
      */
-    void check(CollectionEntry collection, RawDocument document) {
+    public void check(CollectionEntry collection, RawDocument document) {
         checkTime(collection, document);
         if (isAsked(collection)) {
             Compiled validator = compiled(collection);
@@ -77,7 +77,7 @@ public final class Validators {
      *
      * @throws CommandException 121 DocumentValidationFailure, with what is wrong in {@code errInfo}
      */
-    void check(CollectionEntry collection, RawDocument before, RawDocument after) {
+    public void check(CollectionEntry collection, RawDocument before, RawDocument after) {
         checkTime(collection, after);
         if (isAsked(collection)) {
             Compiled validator = compiled(collection);

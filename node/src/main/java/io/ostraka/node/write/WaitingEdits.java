@@ -1,6 +1,8 @@
 package io.ostraka.node.write;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.node.lock.LockSet;
 import io.ostraka.replication.Fate;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -14,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * evaluates them in turn on what he is about to write, and proposes all together. So a document that many want to change
  * changes as often as they ask, and not once for each answer of the replica set. Safe for many threads.
  */
-final class WaitingEdits {
+public final class WaitingEdits {
     private record Place(int collection, RecordId id) {}
 
     /**
@@ -23,9 +25,9 @@ final class WaitingEdits {
      * @param changes evaluated on the document as it will be
      * @param fate completed with that of all that were proposed with it
      */
-    record Along(ChangeList changes, CompletableFuture<Fate> fate) {
+    public record Along(ChangeList changes, CompletableFuture<Fate> fate) {
         /** @param known null where nobody will know, because of the failure */
-        void tell(Fate known, Throwable failure) {
+        public void tell(Fate known, Throwable failure) {
             boolean unused = known == null ? fate.completeExceptionally(failure) : fate.complete(known);
         }
     }
@@ -36,11 +38,12 @@ final class WaitingEdits {
      * @param taken completed when somebody takes it: from then on it is his until he has evaluated it
      * @param evaluated completed with nothing where it must have a turn of its own
      */
-    record Waiting(EditGroup edit, CompletableFuture<Void> taken, CompletableFuture<Optional<Along>> evaluated) {}
+    public record Waiting(
+            Candidate edit, CompletableFuture<Void> taken, CompletableFuture<Optional<Along>> evaluated) {}
 
     private final Map<Place, Deque<Waiting>> byPlace = new ConcurrentHashMap<>();
 
-    Waiting add(int collection, RecordId id, EditGroup edit) {
+    public Waiting add(int collection, RecordId id, Candidate edit) {
         Waiting waiting = new Waiting(edit, new CompletableFuture<>(), new CompletableFuture<>());
         byPlace.compute(new Place(collection, id), (_, queue) -> {
             Deque<Waiting> all = queue == null ? new ArrayDeque<>() : queue;
@@ -51,7 +54,7 @@ final class WaitingEdits {
     }
 
     /** It waits no more; false if it has been taken. */
-    boolean remove(int collection, RecordId id, Waiting waiting) {
+    public boolean remove(int collection, RecordId id, Waiting waiting) {
         byPlace.computeIfPresent(new Place(collection, id), (_, queue) -> {
             boolean unused = queue.remove(waiting);
             return queue.isEmpty() ? null : queue;
@@ -60,7 +63,7 @@ final class WaitingEdits {
     }
 
     /** Takes the one that has waited longest. Only who holds the document may. */
-    Optional<Waiting> take(int collection, RecordId id) {
+    public Optional<Waiting> take(int collection, RecordId id) {
         Place place = new Place(collection, id);
         if (!byPlace.containsKey(place)) {
             return Optional.empty();
@@ -74,5 +77,14 @@ final class WaitingEdits {
             return queue.isEmpty() ? null : queue;
         });
         return Optional.ofNullable(first[0]);
+    }
+
+    /** An edit that the holder of the document's lock can evaluate on behalf of its waiting writer. */
+    public interface Candidate {
+        /** Evaluates the edit on an unwritten document. Empty if the edit must take the lock itself. */
+        Optional<ChangeList> evaluateOn(RawDocument pending, RecordId id, LockSet holderLocks);
+
+        /** The document after a successful evaluation. */
+        RawDocument postImage();
     }
 }

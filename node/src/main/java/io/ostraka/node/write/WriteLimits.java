@@ -3,15 +3,15 @@ package io.ostraka.node.write;
 import static io.ostraka.core.error.ErrorCode.TRANSACTION_TOO_LARGE;
 
 /** Bounds of one proposal of a command that writes many documents. */
-final class WriteLimits {
+public final class WriteLimits {
     /** Bytes of documents after which a proposal is full. */
-    static final int PROPOSAL_BYTES = 1 << 20;
+    public static final int PROPOSAL_BYTES = 1 << 20;
     /** Documents after which it is. */
-    static final int PROPOSAL_DOCUMENTS = 1_000;
+    public static final int PROPOSAL_DOCUMENTS = 1_000;
     /** Documents a background task writes at once. */
-    static final int BACKGROUND_DOCUMENTS = 100;
+    public static final int BACKGROUND_DOCUMENTS = 100;
     /** How long it may take to drop the half-built indexes of a command that was killed; nobody waits for it. */
-    static final long CLEAN_UP_MILLIS = 30_000;
+    public static final long CLEAN_UP_MILLIS = 30_000;
 
     /** Bytes a transaction may change, which are one proposal in the end. */
     static final long TRANSACTION_BYTES = 48L << 20;
@@ -19,7 +19,7 @@ final class WriteLimits {
     private WriteLimits() {}
 
     /** @throws io.ostraka.core.error.CommandException 257 TransactionTooLarge */
-    static void checkTransaction(long bytes) {
+    public static void checkTransaction(long bytes) {
         if (bytes > TRANSACTION_BYTES) {
             throw TRANSACTION_TOO_LARGE.because(
                     "The transaction modifies more than %d MB. Split it into smaller transactions.",

@@ -22,7 +22,7 @@ import java.util.UUID;
  * @param indexer the keys of documents
  * @param validators what collections demand of documents
  * @param guard what a shard says about placement
- * @param transactions those of clients that are open
+ * @param retryableWrites notified when a retryable write starts
  * @param clock for oplog rows
  * @param ids for new {@code _id}s and UUIDs
  * @param keepsTimestamps whether timestamps of zero are stored as they are
@@ -35,11 +35,17 @@ public record WriteParts(
         Indexer indexer,
         Validators validators,
         PlacementGuard guard,
-        Transactions transactions,
+        RetryableWriteListener retryableWrites,
         Clock clock,
         Ids ids,
         boolean keepsTimestamps,
         boolean unseen) {
+    /** Lets a retryable write abort the older transaction of its session, or fail if it reuses its txnNumber. */
+    @FunctionalInterface
+    public interface RetryableWriteListener {
+        void started(RawDocument lsid, long txnNumber);
+    }
+
     /**
      * The same for who asks that something is not done to its documents.
      *
@@ -55,7 +61,7 @@ public record WriteParts(
                         indexer,
                         validation ? Validators.NONE : validators,
                         guard,
-                        transactions,
+                        retryableWrites,
                         clock,
                         ids,
                         timestamps,
@@ -66,39 +72,35 @@ public record WriteParts(
     /** The same for changes that are no news: one shard's part of what another one tells of, and moves. */
     public WriteParts unseenWrites() {
         return new WriteParts(
-                views, terms, proposer, indexer, validators, guard, transactions, clock, ids, keepsTimestamps, true);
+                views, terms, proposer, indexer, validators, guard, retryableWrites, clock, ids, keepsTimestamps, true);
     }
 
     /** A client's document as it is stored. */
-    RawDocument prepare(CollectionEntry collection, RawDocument document) {
+    public RawDocument prepare(CollectionEntry collection, RawDocument document) {
         return NewDocument.prepare(
                 Buckets.normalize(collection, document), ids, keepsTimestamps ? () -> 0 : proposer::reading);
     }
 
-    RawDocument dated(RawDocument document) {
+    public RawDocument dated(RawDocument document) {
         return keepsTimestamps ? document : NewDocument.dated(document, proposer::reading);
     }
 
-    CappedTrim capped() {
+    public CappedTrim capped() {
         return new CappedTrim(this);
     }
 
-    CollectionWriter collections() {
-        return new CollectionWriter(this);
-    }
-
-    ChangeList changes() {
+    public ChangeList changes() {
         return new ChangeList(clock.wallMillis(), unseen);
     }
 
     /** Checks that a write may run on this collection. The caller holds the collection lock. */
-    void checkWrite(Operation operation, Namespace namespace, Optional<CollectionEntry> collection) {
+    public void checkWrite(Operation operation, Namespace namespace, Optional<CollectionEntry> collection) {
         guard.check(operation, namespace, collection);
         checkUuid(operation, namespace, collection);
     }
 
     /** Checks that a DDL operation may run on this collection. The caller holds the collection lock. */
-    void checkDdl(Operation operation, Namespace namespace, Optional<CollectionEntry> collection) {
+    public void checkDdl(Operation operation, Namespace namespace, Optional<CollectionEntry> collection) {
         guard.checkChange(operation, namespace, collection);
         checkUuid(operation, namespace, collection);
     }

@@ -1,7 +1,7 @@
 package io.ostraka.node.member;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.node.write.Inserter;
+import io.ostraka.node.write.InsertOutcome;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ final class CrashWriter {
                     .append("group", new BsonInt32(from))
                     .append("text", new BsonString("x".repeat(id % 300)))));
         }
-        Inserter.Outcome outcome = test.member().inserter().insert(TestMember.USERS, documents, true, test.operation());
+        InsertOutcome outcome = test.member().inserter().insert(TestMember.USERS, documents, true, test.operation());
         if (outcome.inserted() == BATCH) {
             out.println(from);
         }

@@ -3,9 +3,9 @@ package io.ostraka.node.member;
 import static io.ostraka.node.member.TestMember.USERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.node.expiry.TtlMonitor;
+import io.ostraka.node.expiry.TtlSchedule;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.DocumentExpiry;
-import io.ostraka.node.write.ExpirySchedule;
 import io.ostraka.query.index.IndexDefinition;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,10 +26,11 @@ class DocumentExpiryTest {
     }
 
     private static long expire(TestMember test) {
-        return new DocumentExpiry(
+        return new TtlMonitor(
                         test.member().parts(),
+                        test.member().editor(),
                         () -> test.member().context(() -> {}),
-                        new ExpirySchedule(ExpirySchedule.PAUSE),
+                        new TtlSchedule(TtlSchedule.PAUSE),
                         test.operation())
                 .expire();
     }

@@ -14,7 +14,7 @@ import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.Inserter;
+import io.ostraka.node.write.InsertOutcome;
 import io.ostraka.query.index.IndexDefinition;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ class MemberTest {
 
     @Test
     void anOrderedInsertStopsAtADuplicateAndNamesIt() {
-        Inserter.Outcome outcome = test.insert(USERS, "{_id: 1}", "{_id: 2}", "{_id: 1.0}", "{_id: 3}");
+        InsertOutcome outcome = test.insert(USERS, "{_id: 1}", "{_id: 2}", "{_id: 1.0}", "{_id: 3}");
         assertThat(outcome.inserted()).isEqualTo(2);
         assertThat(outcome.errors()).singleElement().satisfies(error -> {
             assertThat(error.index()).isEqualTo(2);
@@ -96,7 +96,7 @@ class MemberTest {
     void anUnorderedInsertGoesOn() {
         List<RawDocument> documents =
                 List.of(document("{_id: 1}"), document("{_id: 1}"), document("{_id: [1]}"), document("{_id: 2}"));
-        Inserter.Outcome outcome = test.member().inserter().insert(USERS, documents, false, test.operation());
+        InsertOutcome outcome = test.member().inserter().insert(USERS, documents, false, test.operation());
         assertThat(outcome.inserted()).isEqualTo(2);
         assertThat(outcome.errors()).extracting(error -> error.index()).containsExactly(1, 2);
     }
@@ -127,7 +127,7 @@ class MemberTest {
 
     @Test
     void aHundredWritersOfOneIdMakeOneDocument() throws InterruptedException {
-        ConcurrentLinkedQueue<Inserter.Outcome> outcomes = new ConcurrentLinkedQueue<>();
+        ConcurrentLinkedQueue<InsertOutcome> outcomes = new ConcurrentLinkedQueue<>();
         List<Thread> writers = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             String mine = "{_id: 7, by: " + i + "}";
@@ -137,7 +137,7 @@ class MemberTest {
             writer.join();
         }
         assertThat(outcomes).hasSize(100);
-        assertThat(outcomes.stream().mapToInt(Inserter.Outcome::inserted).sum()).isEqualTo(1);
+        assertThat(outcomes.stream().mapToInt(InsertOutcome::inserted).sum()).isEqualTo(1);
         try (View view = test.member().view()) {
             assertThat(view.totals(view.catalog().get(USERS)).documents()).isEqualTo(1);
         }

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.OplogTrim;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -42,9 +42,9 @@ class OplogTrimTest {
             long followed = test.member().views().time();
             Operation operation = test.member().internal("trim", Deadline.never(Clock.SYSTEM));
             AtomicLong retention = new AtomicLong(3_600_000);
-            OplogTrim trim = new OplogTrim(
+            OplogTruncator trim = new OplogTruncator(
                     test.member().parts(),
-                    () -> new OplogTrim.Limits(2_000_000, 500_000, retention.get()),
+                    () -> new OplogTruncator.Limits(2_000_000, 500_000, retention.get()),
                     () -> followed,
                     operation);
             Thread thread = Thread.ofPlatform().start(trim);

@@ -21,16 +21,16 @@ import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.change.DocumentSum;
+import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.command.maintenance.Validation;
+import io.ostraka.node.migration.MigrationWriter;
+import io.ostraka.node.migration.MigrationWriter.Moved;
+import io.ostraka.node.session.StatementRecorder;
 import io.ostraka.node.view.KeyWalk;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.CollectionWriter;
 import io.ostraka.node.write.Edit;
-import io.ostraka.node.write.Inserter;
-import io.ostraka.node.write.MoverWrite;
-import io.ostraka.node.write.MoverWrite.Moved;
-import io.ostraka.node.write.Recorded;
+import io.ostraka.node.write.InsertOutcome;
 import io.ostraka.node.write.SessionRecord;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.filter.FilterParser;
@@ -136,7 +136,7 @@ class OwnershipTest {
 
     @Test
     void writesOutsideAreStale() {
-        Inserter.Outcome outcome = test.insert(USERS, "{_id: 1, x: 5}", "{_id: 2, x: 500}");
+        InsertOutcome outcome = test.insert(USERS, "{_id: 1, x: 5}", "{_id: 2, x: 500}");
         assertThat(outcome.inserted()).isEqualTo(1);
         assertThat(outcome.errors())
                 .singleElement()
@@ -151,14 +151,14 @@ class OwnershipTest {
         validate();
     }
 
-    private MoverWrite.Target into(int from, int to) {
+    private MigrationWriter.Target into(int from, int to) {
         UUID uuid = test.member().views().catalog().get(USERS).uuid();
-        return new MoverWrite.Target(USERS, uuid, range(from, to));
+        return new MigrationWriter.Target(USERS, uuid, range(from, to));
     }
 
     @Test
     void anotherCollectionOfTheNameReceivesNothing() {
-        MoverWrite.Target before = into(100, 200);
+        MigrationWriter.Target before = into(100, 200);
         assertThat(test.member().collections().drop(USERS, test.operation())).isTrue();
         test.insert(USERS, "{_id: 1, x: 5}");
         assertThatThrownBy(() -> test.member()
@@ -176,7 +176,7 @@ class OwnershipTest {
     @Test
     void aRangeIsReceivedWithItsDocumentsFollowingTheDonor() {
         test.insert(USERS, "{_id: 1, x: 5}");
-        MoverWrite mover = test.member().mover();
+        MigrationWriter mover = test.member().mover();
         List<Moved> page = List.of(
                 new Moved.Put(document("{_id: 1, x: 150, from: 'donor'}")),
                 new Moved.Put(document("{_id: 2, x: 151}")),
@@ -184,7 +184,8 @@ class OwnershipTest {
         DocumentSum first = mover.apply(
                 into(100, 200),
                 page,
-                List.of(new MoverWrite.Alongside(new Namespace("config", "plans"), document("{_id: 'p', page: 1}"))),
+                List.of(new MigrationWriter.Alongside(
+                        new Namespace("config", "plans"), document("{_id: 'p', page: 1}"))),
                 test.operation());
         assertThat(first.documents()).isEqualTo(3);
         assertThat(find("{}")).as("on their way in").hasSize(1);
@@ -224,7 +225,7 @@ class OwnershipTest {
 
     @Test
     void documentsOfOneIdAreReceivedEachByItsShardKey() {
-        MoverWrite mover = test.member().mover();
+        MigrationWriter mover = test.member().mover();
         List<Moved> page = List.of(
                 new Moved.Put(document("{_id: 1, x: 150}")),
                 new Moved.Put(document("{_id: 1, x: 151}")),
@@ -259,7 +260,7 @@ class OwnershipTest {
         assertThat(test.insert(USERS, "{_id: 3, x: 51}").inserted())
                 .as("outside of the range")
                 .isEqualTo(1);
-        CompletableFuture<Inserter.Outcome> insert =
+        CompletableFuture<InsertOutcome> insert =
                 CompletableFuture.supplyAsync(() -> test.insert(USERS, "{_id: 4, x: 6}"));
         CompletableFuture<Long> update = CompletableFuture.supplyAsync(() -> {
             Operation operation = test.operation();
@@ -301,11 +302,11 @@ class OwnershipTest {
         change(had -> had.block(range(0, 10)), DocumentSum.NONE);
         RawDocument lsid = document("{id: 's'}");
         CompletableFuture<Void> holds = new CompletableFuture<>();
-        CompletableFuture<Inserter.Outcome> insert = CompletableFuture.supplyAsync(() -> {
+        CompletableFuture<InsertOutcome> insert = CompletableFuture.supplyAsync(() -> {
             Operation operation = numbered(lsid, 2);
             return test.member().sessions().held(operation, session -> {
                 holds.complete(null);
-                Recorded recorded = Recorded.one(session, 0, _ -> document("{n: 1}"));
+                StatementRecorder recorded = StatementRecorder.one(session, 0, _ -> document("{n: 1}"));
                 return test.member()
                         .inserter()
                         .insert(USERS, List.of(document("{_id: 4, x: 6}")), true, recorded, operation);

@@ -6,9 +6,9 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.set.SetOpening;
-import io.ostraka.node.write.OplogTrim;
 import io.ostraka.replication.ReplicationLimits;
 import io.ostraka.storage.Stamp;
 import io.ostraka.storage.StorageLimits;
@@ -39,7 +39,7 @@ public final class TestMember implements AutoCloseable {
                 () -> "localhost:27017",
                 resources,
                 ReplicationLimits.DEFAULT,
-                OplogTrim.Limits.DEFAULT,
+                OplogTruncator.Limits.DEFAULT,
                 PlacementGuard.OPEN,
                 SetOpening.ALONE,
                 Clock.SYSTEM,
@@ -64,7 +64,7 @@ public final class TestMember implements AutoCloseable {
         return RawDocument.of(BsonDocument.parse(json));
     }
 
-    public io.ostraka.node.write.Inserter.Outcome insert(Namespace namespace, String... documents) {
+    public io.ostraka.node.write.InsertOutcome insert(Namespace namespace, String... documents) {
         List<RawDocument> parsed =
                 java.util.Arrays.stream(documents).map(TestMember::document).toList();
         return member.inserter().insert(namespace, parsed, true, operation());

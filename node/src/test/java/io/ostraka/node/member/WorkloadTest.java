@@ -13,7 +13,7 @@ import io.ostraka.node.command.maintenance.Validation;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.Edit;
-import io.ostraka.node.write.Editor;
+import io.ostraka.node.write.EditOutcome;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.execute.Row;
 import io.ostraka.query.filter.FilterParser;
@@ -147,7 +147,7 @@ class WorkloadTest {
         RawDocument after = before == null ? null : edit.apply(before).orElseThrow();
         boolean free = after == null || isFree(model, after, id);
         try {
-            Editor.Outcome outcome = test.member().editor().one(USERS, selection, edit, Optional.empty(), operation);
+            EditOutcome outcome = test.member().editor().one(USERS, selection, edit, Optional.empty(), operation);
             assertThat(free).as("seed %d, id %d", SEED, id).isTrue();
             assertThat(outcome.modified()).isEqualTo(before == null ? 0 : 1);
             if (after != null) {

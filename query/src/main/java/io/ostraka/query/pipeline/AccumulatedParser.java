@@ -22,12 +22,15 @@ import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.query.accumulator.AccumulatorKind;
+import io.ostraka.query.accumulator.NumberAccumulators;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.ExpressionParser;
 import io.ostraka.query.expression.Percentiles;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.sort.SortPattern;
+import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.List;

@@ -27,6 +27,8 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.query.expression.ComparedField;
 import io.ostraka.query.expression.ExpressionParser;
 import io.ostraka.query.expression.Variables;
+import io.ostraka.query.stage.Granularity;
+import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.SpillSpace;
+import io.ostraka.query.stage.Stage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;

@@ -9,6 +9,8 @@ import static io.ostraka.core.error.ErrorCode.STAGE_NOT_IN_FACET;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.expression.Variables;
+import io.ostraka.query.stage.Stage;
+import io.ostraka.query.stage.SubPipeline;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -42,7 +44,7 @@ final class FacetParser {
             throw FACET_EMPTY.because(
                     "the $facet specification must be a non-empty object, but found: %s", Values.show(argument));
         }
-        Map<String, Pipeline> pipelines = new LinkedHashMap<>();
+        Map<String, SubPipeline> pipelines = new LinkedHashMap<>();
         for (Map.Entry<String, BsonValue> facet : argument.asDocument().entrySet()) {
             String name = facet.getKey();
             if (name.startsWith("$")) {

@@ -7,27 +7,30 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.stage.BlockingStage;
+import io.ostraka.query.stage.SpillableList;
+import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.ValueSize;
 import java.util.Iterator;
 import java.util.List;
 
 /** One {@code $facet} being run: its documents are held, and each pipeline runs over them in turn. */
-final class FacetRun implements StageStreams.Held {
+final class FacetRun implements BlockingStage {
     private final OperatorMemory memory;
 
     private final Stage.Facet facet;
     private final RunContext context;
-    private final HeldRows<RawDocument> held;
+    private final SpillableList<RawDocument> held;
 
     FacetRun(Stage.Facet facet, RunContext context) {
         this.facet = facet;
         this.memory = new OperatorMemory("$facet", context);
         this.context = context;
-        this.held = HeldRows.documents("$facet", context);
+        this.held = SpillableList.documents("$facet", context);
     }
 
     Iterator<RawDocument> run(DocumentStream input) {
-        StageStreams.forEach(input, context, held::add);
+        BlockingStage.forEach(input, context, held::add);
         RawBuilder result = new RawBuilder();
         facet.pipelines().forEach((name, pipeline) -> {
             result.openArray(name);

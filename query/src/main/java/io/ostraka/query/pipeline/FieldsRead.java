@@ -2,6 +2,7 @@ package io.ostraka.query.pipeline;
 
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Expression;
+import io.ostraka.query.stage.Stage;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

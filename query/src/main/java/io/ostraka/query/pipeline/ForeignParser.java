@@ -18,6 +18,7 @@ import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.ExpressionParser;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.FilterParser;
+import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.HashMap;

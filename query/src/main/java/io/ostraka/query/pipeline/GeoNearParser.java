@@ -17,6 +17,7 @@ import io.ostraka.query.geo.GeometryParser.NoGeometry;
 import io.ostraka.query.geo.Near;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
+import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.Values;
 import java.util.List;
 import java.util.Optional;

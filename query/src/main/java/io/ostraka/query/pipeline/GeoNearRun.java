@@ -2,6 +2,8 @@ package io.ostraka.query.pipeline;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.filter.GeoTests;
+import io.ostraka.query.stage.FieldSetter;
+import io.ostraka.query.stage.Stage;
 import java.util.Optional;
 import org.bson.BsonDouble;
 
@@ -15,9 +17,9 @@ final class GeoNearRun {
         RawDocument told = document;
         if (nearest.isPresent()) {
             BsonDouble distance = new BsonDouble(nearest.get().distance() * stage.multiplier());
-            told = PathSetting.set(told, stage.distanceField(), distance);
+            told = FieldSetter.set(told, stage.distanceField(), distance);
             if (stage.includeLocs().isPresent()) {
-                told = PathSetting.set(
+                told = FieldSetter.set(
                         told, stage.includeLocs().get(), nearest.get().place());
             }
         }

@@ -23,6 +23,8 @@ import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.sort.SortPattern;
+import io.ostraka.query.stage.Stage;
+import io.ostraka.query.stage.SubPipeline;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -34,7 +36,7 @@ import java.util.TreeSet;
 import org.bson.BsonDocument;
 
 /** An aggregation pipeline. Immutable and valid. Runs on any stream of documents, whole or in two halves. */
-public record Pipeline(List<Stage> stages) {
+public record Pipeline(List<Stage> stages) implements SubPipeline {
     private static final int STAGES_MAX = 1000;
 
     private static final Set<String> IN_UPDATES =
@@ -225,6 +227,7 @@ public record Pipeline(List<Stage> stages) {
      * @param input the collection's documents; for a pipeline that begins with a stage of its own documents, those
      * @return a stream that closes the input when it is closed
      */
+    @Override
     public DocumentStream open(DocumentStream input, RunContext context) {
         DocumentStream stream = input;
         for (Step step : Step.of(stages)) {
@@ -454,6 +457,7 @@ public record Pipeline(List<Stage> stages) {
     }
 
     /** Whether a stage reads another collection, so that no shard alone can run it. */
+    @Override
     public boolean readsOthers() {
         return stages.stream().anyMatch(Stage::readsOthers);
     }

@@ -8,6 +8,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.Values;
 import org.bson.BsonValue;
 

@@ -13,6 +13,11 @@ import io.ostraka.query.expression.Scope;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterCompiler;
+import io.ostraka.query.group.BucketAutoExecutor;
+import io.ostraka.query.group.GroupExecutor;
+import io.ostraka.query.join.GraphLookupExecutor;
+import io.ostraka.query.join.LookupStream;
+import io.ostraka.query.join.UnionStream;
 import io.ostraka.query.projection.Projector;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.Metadata;
@@ -20,13 +25,14 @@ import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.sort.BoundedSort;
 import io.ostraka.query.sort.SpillForm;
+import io.ostraka.query.stage.BlockingStage;
+import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
+import io.ostraka.query.window.DensifyExecutor;
+import io.ostraka.query.window.WindowExecutor;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.List;
-import java.util.NoSuchElementException;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.bson.BsonDouble;
@@ -54,7 +60,7 @@ final class StageStreams {
             case Stage.ReplaceRoot root -> mapping(input, document -> newRoot(root, document, context));
             case Stage.Unwind unwind -> new UnwindStream(unwind, input, () -> false, context);
             case Stage.Group group -> {
-                GroupRun run = new GroupRun(group, context);
+                GroupExecutor run = new GroupExecutor(group, context);
                 yield later(input, () -> run.run(input), run);
             }
             case Stage.Sort(var by, var limit) -> {
@@ -62,7 +68,7 @@ final class StageStreams {
                 yield later(
                         input,
                         () -> {
-                            forEach(
+                            BlockingStage.forEach(
                                     input,
                                     context,
                                     document -> sort.add(
@@ -78,19 +84,19 @@ final class StageStreams {
             case Stage.Sample sample -> sampling(input, sample, context);
             case Stage.FromOutside _ -> input;
             case Stage.BucketAuto auto -> {
-                BucketAutoRun run = new BucketAutoRun(auto, context);
+                BucketAutoExecutor run = new BucketAutoExecutor(auto, context);
                 yield later(input, () -> run.run(input), run);
             }
             case Stage.WindowFields fields -> {
-                WindowRun run = new WindowRun(fields, context);
+                WindowExecutor run = new WindowExecutor(fields, context);
                 yield later(input, () -> run.run(input), run);
             }
             case Stage.Densify densify -> {
-                DensifyRun run = new DensifyRun(densify, context);
+                DensifyExecutor run = new DensifyExecutor(densify, context);
                 yield later(input, () -> run.run(input), run);
             }
             case Stage.Fill fill -> {
-                WindowRun run = new WindowRun(fill.asWindows(), context);
+                WindowExecutor run = new WindowExecutor(fill.asWindows(), context);
                 yield later(input, () -> run.run(input), run);
             }
             case Stage.Facet facet -> {
@@ -98,7 +104,7 @@ final class StageStreams {
                 yield later(input, () -> run.run(input), run);
             }
             case Stage.GraphLookup lookup ->
-                mapping(input, document -> GraphLookupRun.apply(lookup, document, context));
+                mapping(input, document -> GraphLookupExecutor.apply(lookup, document, context));
             case Stage.Lookup lookup -> new LookupStream(lookup, input, context);
             case Stage.Redact redact -> redacting(redact, input, context);
             case Stage.UnionWith union -> new UnionStream(union, input, context);
@@ -198,7 +204,7 @@ final class StageStreams {
     }
 
     /** A blocking stage, which reads all its input when it is first pulled and releases {@code held} at its end. */
-    private static DocumentStream later(DocumentStream input, Supplier<Iterator<RawDocument>> all, Held held) {
+    private static DocumentStream later(DocumentStream input, Supplier<Iterator<RawDocument>> all, BlockingStage held) {
         return new Over(input) {
             private Iterator<RawDocument> iterator;
 
@@ -226,14 +232,7 @@ final class StageStreams {
 
     private static DocumentStream later(
             DocumentStream input, Supplier<Iterator<RawDocument>> all, BoundedSort<?> sort) {
-        return later(input, all, (Held) sort::close);
-    }
-
-    /** The memory and files that a stage holds. Closing is idempotent. */
-    @FunctionalInterface
-    interface Held extends AutoCloseable {
-        @Override
-        void close();
+        return later(input, all, (BlockingStage) sort::close);
     }
 
     /** Documents on disk are their own bytes. */
@@ -248,37 +247,6 @@ final class StageStreams {
         @Override
         public RawDocument decode(byte[] bytes) {
             return RawDocument.of(bytes);
-        }
-    }
-
-    /** The documents of lists that are made when they are needed. */
-    static Iterator<RawDocument> flat(
-            Iterator<List<RawDocument>> lists, Function<List<RawDocument>, Iterator<RawDocument>> change) {
-        return new Iterator<>() {
-            private Iterator<RawDocument> current = Collections.emptyIterator();
-
-            @Override
-            public boolean hasNext() {
-                while (!current.hasNext() && lists.hasNext()) {
-                    current = change.apply(lists.next());
-                }
-                return current.hasNext();
-            }
-
-            @Override
-            public RawDocument next() {
-                if (!hasNext()) {
-                    throw new NoSuchElementException();
-                }
-                return current.next();
-            }
-        };
-    }
-
-    static void forEach(DocumentStream input, RunContext context, java.util.function.Consumer<RawDocument> taker) {
-        for (RawDocument document = input.next(); document != null; document = input.next()) {
-            context.interruption().check();
-            taker.accept(document);
         }
     }
 
@@ -314,7 +282,7 @@ final class StageStreams {
 
         boolean drawn = sample.part() == Stage.Group.Part.COMBINE;
         boolean keepsLot = sample.part() == Stage.Group.Part.PARTIAL || sample.tells() && !drawn;
-        forEach(input, context, document -> {
+        BlockingStage.forEach(input, context, document -> {
             BsonValue lot =
                     drawn ? document.get(LOT) : new BsonDouble(context.random().nextDouble());
             RawCursor own = drawn ? document.find(DRAWN) : null;

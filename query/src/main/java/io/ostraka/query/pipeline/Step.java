@@ -1,8 +1,12 @@
 package io.ostraka.query.pipeline;
 
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.join.ChunkedJoin;
+import io.ostraka.query.join.GraphLookupExecutor;
+import io.ostraka.query.join.LookupStream;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.stage.Stage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,15 +44,15 @@ record Step(Stage stage, Optional<Stage.Unwind> unwinding) {
         if (unwinding.isEmpty()) {
             return StageStreams.open(stage, input, context);
         }
-        PartedJoin join = switch (stage) {
+        ChunkedJoin join = switch (stage) {
             case Stage.Lookup lookup -> {
                 LookupStream matches = new LookupStream(lookup, input, context);
-                yield new PartedJoin(lookup.as(), matches::matches, matches, matches.documents(), context);
+                yield new ChunkedJoin(lookup.as(), matches::matches, matches, matches.documents(), context);
             }
             case Stage.GraphLookup lookup ->
-                new PartedJoin(
+                new ChunkedJoin(
                         lookup.as(),
-                        document -> GraphLookupRun.found(lookup, document, context),
+                        document -> GraphLookupExecutor.found(lookup, document, context),
                         input,
                         input,
                         context);

@@ -7,6 +7,8 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.stage.FieldSetter;
+import io.ostraka.query.stage.Stage;
 import java.util.function.BooleanSupplier;
 import org.bson.BsonInt64;
 import org.bson.BsonNull;
@@ -91,7 +93,7 @@ final class UnwindStream implements DocumentStream {
 
     private RawDocument numbered(RawDocument result, BsonValue index) {
         return unwind.indexField().isPresent()
-                ? PathSetting.set(result, unwind.indexField().get(), index)
+                ? FieldSetter.set(result, unwind.indexField().get(), index)
                 : result;
     }
 

@@ -12,12 +12,14 @@ import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.query.accumulator.AccumulatorKind;
 import io.ostraka.query.date.DateUnit;
 import io.ostraka.query.expression.ComparedField;
 import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.ExpressionParser;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.sort.SortPattern;
+import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.Decimals;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@
  * Aggregation pipelines.
  *
  * <p><b>Way through.</b> {@link io.ostraka.query.pipeline.Pipeline} is parsed into
- * {@link io.ostraka.query.pipeline.Stage} records and opened over a stream of documents. On a cluster it is split: the
+ * {@link io.ostraka.query.stage.Stage} records and opened over a stream of documents. On a cluster it is split: the
  * first half runs on each shard, the second on what they give.
  *
  * <p><b>Always.</b> The halves together answer what the whole answers, in whatever order the shards' documents come; but

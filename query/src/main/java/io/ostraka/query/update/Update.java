@@ -3,7 +3,7 @@ package io.ostraka.query.update;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.Filter;
-import io.ostraka.query.pipeline.Stage;
+import io.ostraka.query.stage.Stage;
 import java.util.List;
 import java.util.Map;
 

@@ -4,6 +4,7 @@ import static io.ostraka.query.TestRun.doc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.query.TestRun;
+import io.ostraka.query.stage.Stage;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -13,6 +13,7 @@ import io.ostraka.query.AnyQuery;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.QueryLimits;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.Comparator;

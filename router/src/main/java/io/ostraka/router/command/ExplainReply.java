@@ -6,7 +6,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.pipeline.Pipeline;
-import io.ostraka.query.pipeline.Stage;
+import io.ostraka.query.stage.Stage;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.target.Target;
 import java.util.Iterator;

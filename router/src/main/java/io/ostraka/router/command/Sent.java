@@ -10,7 +10,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.pipeline.Pipeline;
-import io.ostraka.query.pipeline.Stage;
+import io.ostraka.query.stage.Stage;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.routing.Routing;
 import java.util.List;

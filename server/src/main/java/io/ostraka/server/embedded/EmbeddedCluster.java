@@ -8,7 +8,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
-import io.ostraka.node.write.OplogTrim;
+import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.RouterProcess;
@@ -243,7 +243,7 @@ public final class EmbeddedCluster implements AutoCloseable {
                         set,
                         settings.members() > 1,
                         resources,
-                        OplogTrim.Limits.DEFAULT,
+                        OplogTruncator.Limits.DEFAULT,
                         settings.orphanDelay().toMillis(),
                         new Balancer.Limits(
                                 Duration.ofMillis(100),

@@ -3,7 +3,7 @@ package io.ostraka.server.options;
 import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.node.write.OplogTrim;
+import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ public record ServerSettings(
         boolean fork,
         int maxConns,
         SlowSettings slow,
-        OplogTrim.Limits oplog,
+        OplogTruncator.Limits oplog,
         int verbosity,
         List<String> parameters,
         List<String> withoutEffect,
@@ -145,9 +145,9 @@ public record ServerSettings(
                 shown(table, given));
     }
 
-    private static OplogTrim.Limits oplog(Given given) {
-        int megabytes = given.number("oplogSize", OplogTrim.Limits.DEFAULT.megabytes(), 1, Integer.MAX_VALUE);
-        return OplogTrim.Limits.ofMegabytes(megabytes)
+    private static OplogTruncator.Limits oplog(Given given) {
+        int megabytes = given.number("oplogSize", OplogTruncator.Limits.DEFAULT.megabytes(), 1, Integer.MAX_VALUE);
+        return OplogTruncator.Limits.ofMegabytes(megabytes)
                 .retaining(given.value("oplogMinRetentionHours")
                         .map(ServerSettings::hours)
                         .orElse(0.0));
@@ -156,7 +156,7 @@ public record ServerSettings(
     private static double hours(String text) {
         try {
             double hours = Double.parseDouble(text);
-            if (hours >= 0 && hours <= OplogTrim.Limits.RETENTION_HOURS_MAX) {
+            if (hours >= 0 && hours <= OplogTruncator.Limits.RETENTION_HOURS_MAX) {
                 return hours;
             }
         } catch (NumberFormatException none) {

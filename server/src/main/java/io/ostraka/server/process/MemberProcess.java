@@ -12,12 +12,12 @@ import io.ostraka.node.command.NodeCommands;
 import io.ostraka.node.command.replication.MemberRole;
 import io.ostraka.node.command.replication.MemberSections;
 import io.ostraka.node.command.transaction.Transactional;
+import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.member.MemberSettings;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.set.SetOpening;
-import io.ostraka.node.write.OplogTrim;
-import io.ostraka.node.write.Transactions;
+import io.ostraka.node.transaction.Transactions;
 import io.ostraka.replication.LocalGroup;
 import io.ostraka.replication.ReplicationLimits;
 import io.ostraka.replication.raft.RaftLimits;
@@ -74,7 +74,7 @@ public final class MemberProcess implements AutoCloseable {
             String setName,
             boolean waits,
             StorageResources resources,
-            OplogTrim.Limits oplog,
+            OplogTruncator.Limits oplog,
             long orphanDelayMillis,
             Balancer.Limits balancer,
             SetOpening.Alone alone) {
@@ -85,7 +85,7 @@ public final class MemberProcess implements AutoCloseable {
                 String setName,
                 boolean waits,
                 StorageResources resources,
-                OplogTrim.Limits oplog,
+                OplogTruncator.Limits oplog,
                 long orphanDelayMillis,
                 Balancer.Limits balancer) {
             this(kind, folder, setName, waits, resources, oplog, orphanDelayMillis, balancer, LocalGroup::open);

@@ -16,9 +16,9 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
+import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.migration.MigrationWriter;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.CollectionWriter;
-import io.ostraka.node.write.MoverWrite;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.protocol.MigrationRequests.MovePageRequest;
@@ -311,7 +311,7 @@ final class MigrationRecipient {
         BsonDocument command =
                 new MoveRowsRequest(request.plan.id(), row.getInt64("upTo").getValue(), drained, documents).toBson();
         RawDocument reply = parts.call(request.donor, command, asking);
-        List<MoverWrite.Moved> changes = changes(reply);
+        List<MigrationWriter.Moved> changes = changes(reply);
         long upTo = reply.get("upTo").asInt64().getValue();
         // Before the rows: with them their place is stored, and they are not asked for again.
         SessionIntake.merge(parts, reply, Optional.empty());
@@ -329,13 +329,13 @@ final class MigrationRecipient {
         }
     }
 
-    private void apply(List<MoverWrite.Moved> changes, BsonDocument next) {
+    private void apply(List<MigrationWriter.Moved> changes, BsonDocument next) {
         DocumentSum written = parts.member()
                 .mover()
                 .apply(
-                        new MoverWrite.Target(namespace(), request.plan.uuid(), request.range),
+                        new MigrationWriter.Target(namespace(), request.plan.uuid(), request.range),
                         changes,
-                        List.of(new MoverWrite.Alongside(MoveRows.RECEIPTS, RawDocument.of(next))),
+                        List.of(new MigrationWriter.Alongside(MoveRows.RECEIPTS, RawDocument.of(next))),
                         parts.operation("receive"));
         boolean follows = row.getBoolean("cloned").getValue();
         parts.counters()
@@ -364,16 +364,16 @@ final class MigrationRecipient {
         }
     }
 
-    private static List<MoverWrite.Moved> changes(RawDocument reply) {
-        List<MoverWrite.Moved> changes = new ArrayList<>();
+    private static List<MigrationWriter.Moved> changes(RawDocument reply) {
+        List<MigrationWriter.Moved> changes = new ArrayList<>();
         RawCursor each = reply.find("docs").document().cursor();
         while (each.next()) {
             RawDocument change = each.document();
             RawCursor document = change.find("d");
             changes.add(
                     document == null
-                            ? new MoverWrite.Moved.Delete(change.get("i"))
-                            : new MoverWrite.Moved.Put(document.document()));
+                            ? new MigrationWriter.Moved.Delete(change.get("i"))
+                            : new MigrationWriter.Moved.Put(document.document()));
         }
         return changes;
     }

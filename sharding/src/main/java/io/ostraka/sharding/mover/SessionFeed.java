@@ -5,8 +5,8 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
+import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.SessionRecord;
-import io.ostraka.node.write.SessionWriter;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ public final class SessionFeed {
         Optional<RecordId> last = Optional.empty();
         boolean on = false;
         try (View view = parts.member().view()) {
-            Optional<CollectionEntry> transactions = view.find(SessionWriter.TRANSACTIONS);
+            Optional<CollectionEntry> transactions = view.find(ReservedCollections.TRANSACTIONS);
             if (transactions.isPresent()) {
                 RecordStore store = new RecordStore(transactions.get().ident());
                 try (Rows rows = view.records(transactions.get())) {

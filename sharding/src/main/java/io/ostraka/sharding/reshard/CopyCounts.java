@@ -1,6 +1,6 @@
 package io.ostraka.sharding.reshard;
 
-import io.ostraka.node.write.CopyWrite;
+import io.ostraka.node.migration.ReshardWriter;
 import java.util.concurrent.atomic.LongAdder;
 
 /** What a recipient has done since its job began. Safe for many threads. */
@@ -11,12 +11,12 @@ final class CopyCounts {
     private final LongAdder updates = new LongAdder();
     private final LongAdder deletes = new LongAdder();
 
-    void page(CopyWrite.Written written, int size) {
+    void page(ReshardWriter.Written written, int size) {
         documents.add(written.inserted());
         bytes.add(size);
     }
 
-    void rows(CopyWrite.Written written) {
+    void rows(ReshardWriter.Written written) {
         inserts.add(written.inserted());
         updates.add(written.updated());
         deletes.add(written.deleted());

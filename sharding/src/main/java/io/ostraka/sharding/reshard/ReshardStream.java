@@ -7,8 +7,8 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.node.migration.ReshardWriter;
 import io.ostraka.node.view.View;
-import io.ostraka.node.write.CopyWrite;
 import io.ostraka.sharding.loop.Pause;
 import io.ostraka.sharding.mover.MoverParts;
 import io.ostraka.sharding.mover.SessionIntake;
@@ -64,7 +64,7 @@ final class ReshardStream implements Runnable {
     private final Donor donor;
     private final ShardId self;
     private final Owner owner;
-    private final CopyWrite copies;
+    private final ReshardWriter copies;
     private final CopyCounts counts = new CopyCounts();
     private final Pause pause;
     private final boolean resumed;
@@ -88,7 +88,7 @@ final class ReshardStream implements Runnable {
         this.self = self;
         this.owner = owner;
         copies = parts.member()
-                .copies(new CopyWrite.Stream(
+                .copies(new ReshardWriter.Stream(
                         request.plan().hidden(),
                         ReshardRows.progress(request.plan().id(), donor.shard()),
                         place,
@@ -205,7 +205,7 @@ final class ReshardStream implements Runnable {
             next.put("after", reply.get("after"));
         }
         next.put("cloned", reply.get("done"));
-        counts.page(apply(changes(reply, CopyWrite.Copied.Listed::new), next), reply.size());
+        counts.page(apply(changes(reply, ReshardWriter.Copied.Listed::new), next), reply.size());
         if (reply.get("busy").asBoolean().getValue() || parts.load().isBusy()) {
             parts.load().rest(began);
         }
@@ -215,7 +215,7 @@ final class ReshardStream implements Runnable {
         RawDocument reply = ask(new ReshardRowsRequest(
                         request.plan().id(), self, progress.getInt64("upTo").getValue())
                 .toBson());
-        List<CopyWrite.Copied> changes = changes(reply, CopyWrite.Copied.Put::new);
+        List<ReshardWriter.Copied> changes = changes(reply, ReshardWriter.Copied.Put::new);
         // Before the rows: with them their place is stored, and they are not asked for again.
         SessionIntake.merge(parts, reply, Optional.of(request.plan().newUuid()));
         BsonDocument next = progress.clone();
@@ -238,21 +238,23 @@ final class ReshardStream implements Runnable {
         owner.moved(List.of());
     }
 
-    private CopyWrite.Written apply(List<CopyWrite.Copied> changes, BsonDocument next) {
-        CopyWrite.Written written = copies.apply(changes, RawDocument.of(next), parts.operation("reshardCollection"));
+    private ReshardWriter.Written apply(List<ReshardWriter.Copied> changes, BsonDocument next) {
+        ReshardWriter.Written written =
+                copies.apply(changes, RawDocument.of(next), parts.operation("reshardCollection"));
         progress = next;
         owner.moved(written.shared());
         return written;
     }
 
-    private static List<CopyWrite.Copied> changes(RawDocument reply, Function<RawDocument, CopyWrite.Copied> put) {
-        List<CopyWrite.Copied> changes = new ArrayList<>();
+    private static List<ReshardWriter.Copied> changes(
+            RawDocument reply, Function<RawDocument, ReshardWriter.Copied> put) {
+        List<ReshardWriter.Copied> changes = new ArrayList<>();
         RawCursor each = reply.find("docs").document().cursor();
         while (each.next()) {
             RawCursor document = each.document().find("d");
             changes.add(
                     document == null
-                            ? new CopyWrite.Copied.Gone(each.document().get("i"))
+                            ? new ReshardWriter.Copied.Gone(each.document().get("i"))
                             : put.apply(document.document()));
         }
         return changes;

@@ -14,13 +14,14 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.node.crud.Inserter;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.CollectionSource;
-import io.ostraka.node.write.CollectionWriter;
-import io.ostraka.node.write.Inserter;
+import io.ostraka.node.write.InsertOutcome;
 import io.ostraka.query.execute.Source;
-import io.ostraka.query.pipeline.OutCollection;
+import io.ostraka.query.output.OutCollection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -124,7 +125,7 @@ public final class CloneCollectionAsCappedCommand implements Command<CappedReque
     }
 
     private static void insert(Inserter inserter, Namespace to, List<RawDocument> batch, Operation operation) {
-        Inserter.Outcome outcome = inserter.insert(to, batch, true, operation);
+        InsertOutcome outcome = inserter.insert(to, batch, true, operation);
         if (!outcome.errors().isEmpty()) {
             throw outcome.errors().getFirst().error();
         }

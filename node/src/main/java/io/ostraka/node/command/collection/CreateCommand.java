@@ -12,9 +12,10 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.ResolvedView;
+import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.local.Profiles;
 import io.ostraka.node.member.Member;
-import io.ostraka.node.write.CollectionWriter;
+import io.ostraka.node.transaction.TransactionWriter;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -78,7 +79,11 @@ public final class CreateCommand implements Command<CreateRequest> {
         }
         CollectionWriter.Definition definition = new CollectionWriter.Definition(
                 uuid, options, CollectionTypeOptions.indexes(options), Optional.empty());
-        boolean unused = member.collections().create(namespace, definition, operation);
+        boolean unused = member.transactions()
+                .of(operation)
+                .map(transaction ->
+                        new TransactionWriter(member.parts(), transaction, operation).create(namespace, definition))
+                .orElseGet(() -> member.collections().create(namespace, definition, operation));
         return RawDocument.EMPTY;
     }
 

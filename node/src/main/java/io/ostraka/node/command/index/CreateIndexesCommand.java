@@ -8,8 +8,9 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.member.Member;
-import io.ostraka.node.write.IndexWriter;
+import io.ostraka.node.transaction.TransactionWriter;
 import io.ostraka.query.index.IndexDefinition;
 import java.util.List;
 
@@ -51,7 +52,11 @@ public final class CreateIndexesCommand implements Command<CreateIndexesRequest>
                 .map(spec -> request.ignoresUnknown() ? IndexDefinition.known(spec) : spec)
                 .toList();
         List<IndexDefinition> definitions = IndexSpecs.resolve(member, namespace, specs);
-        IndexWriter.Created created = member.indexes().create(namespace, definitions, operation);
+        IndexWriter.Created created = member.transactions()
+                .of(operation)
+                .map(transaction -> new TransactionWriter(member.parts(), transaction, operation)
+                        .createIndexes(namespace, definitions))
+                .orElseGet(() -> member.indexes().create(namespace, definitions, operation));
         RawBuilder reply =
                 new RawBuilder().put("numIndexesBefore", created.before()).put("numIndexesAfter", created.after());
         if (created.createdCollection() || created.before() != created.after()) {

@@ -12,8 +12,8 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.member.Member;
-import io.ostraka.node.write.IndexWriter;
 import java.util.List;
 
 /**

@@ -12,11 +12,11 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.command.support.ParsedCommand;
 import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.set.RaftMembers;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetConfig;
-import io.ostraka.node.write.OplogTrim;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -241,7 +241,7 @@ public final class ReplicaSetCommands {
             }
         });
         asked.hours.ifPresent(hours -> {
-            if (!(hours >= 0 && hours <= OplogTrim.Limits.RETENTION_HOURS_MAX)) {
+            if (!(hours >= 0 && hours <= OplogTruncator.Limits.RETENTION_HOURS_MAX)) {
                 throw BAD_VALUE.because("BSON field 'minRetentionHours' value must be >= 0, actual value '%s'", hours);
             }
         });
@@ -250,9 +250,9 @@ public final class ReplicaSetCommands {
 
     /** The size applies whenever this member is primary, because truncation is replicated. */
     private BsonDocument resizeOplog(Resize asked, Operation operation) {
-        OplogTrim.Limits now = member.oplogBounds().get();
+        OplogTruncator.Limits now = member.oplogBounds().get();
         long bytes = asked.megabytes.isPresent() ? (long) (asked.megabytes.getAsDouble() * (1 << 20)) : now.bytes();
-        OplogTrim.Limits next = OplogTrim.Limits.of(bytes, now.retentionMillis());
+        OplogTruncator.Limits next = OplogTruncator.Limits.of(bytes, now.retentionMillis());
         member.oplogBounds().set(asked.hours.isPresent() ? next.retaining(asked.hours.getAsDouble()) : next, operation);
         return new BsonDocument();
     }

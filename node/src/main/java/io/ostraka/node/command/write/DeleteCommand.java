@@ -11,9 +11,10 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.command.support.DocumentCursor;
 import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.node.crud.Editor;
 import io.ostraka.node.member.Member;
-import io.ostraka.node.write.Editor;
-import io.ostraka.node.write.Recorded;
+import io.ostraka.node.session.StatementRecorder;
+import io.ostraka.node.write.EditOutcome;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.plan.FindQuery;
@@ -82,18 +83,18 @@ public final class DeleteCommand implements Command<DeleteRequest> {
                     }
 
                     @Override
-                    public List<Editor.Outcome> run(List<Editor.One> ones, Recorded recorded) {
+                    public List<EditOutcome> run(List<Editor.One> ones, StatementRecorder recorded) {
                         return member.editor().together(namespace, ones, recorded, operation);
                     }
                 });
         return statements.answer(false);
     }
 
-    private Editor.Outcome one(
+    private EditOutcome one(
             Namespace namespace,
             DeleteRequest.Statement statement,
             Variables variables,
-            Recorded recorded,
+            StatementRecorder recorded,
             Operation operation) {
         return changing.delete(
                 namespace,
@@ -104,7 +105,7 @@ public final class DeleteCommand implements Command<DeleteRequest> {
                 operation);
     }
 
-    private static RawDocument result(Editor.Outcome outcome) {
+    private static RawDocument result(EditOutcome outcome) {
         return new RawBuilder().put("n", (int) outcome.modified()).build();
     }
 }

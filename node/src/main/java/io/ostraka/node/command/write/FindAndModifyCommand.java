@@ -13,8 +13,8 @@ import io.ostraka.node.command.support.DocumentCursor;
 import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.member.Member;
-import io.ostraka.node.write.Editor;
-import io.ostraka.node.write.Recorded;
+import io.ostraka.node.session.StatementRecorder;
+import io.ostraka.node.write.EditOutcome;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.plan.FindQuery;
@@ -79,15 +79,15 @@ public final class FindAndModifyCommand implements Command<FindAndModifyRequest>
             int number = operation.options().statement(0);
             Optional<RawDocument> first = session.first(number);
             if (first.isPresent()) {
-                Recorded.checkKind(first.get(), "lastErrorObject");
+                StatementRecorder.checkKind(first.get(), "lastErrorObject");
                 return finish(new RawBuilder().elements(first.get()).put("retriedStmtId", number));
             }
-            Recorded recorded = new Recorded(
+            StatementRecorder recorded = new StatementRecorder(
                     session,
                     _ -> number,
                     outcome -> answer(request, outcome, projection),
                     !request.projection().isEmpty());
-            Editor.Outcome outcome = request.remove()
+            EditOutcome outcome = request.remove()
                     ? changing.delete(namespace, query, false, Optional.empty(), recorded, operation)
                     : changing.update(
                             namespace,
@@ -112,7 +112,7 @@ public final class FindAndModifyCommand implements Command<FindAndModifyRequest>
 
     /** Builds the result, which is also stored for retries. */
     private static RawDocument answer(
-            FindAndModifyRequest request, Editor.Outcome outcome, UnaryOperator<RawDocument> projection) {
+            FindAndModifyRequest request, EditOutcome outcome, UnaryOperator<RawDocument> projection) {
         RawBuilder reply = new RawBuilder().openDocument("lastErrorObject");
         if (request.remove()) {
             reply.put("n", (int) outcome.modified()).close();

@@ -12,9 +12,9 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.member.Member;
-import io.ostraka.node.write.HeldSession;
-import io.ostraka.node.write.Inserter;
-import io.ostraka.node.write.Recorded;
+import io.ostraka.node.session.HeldSession;
+import io.ostraka.node.session.StatementRecorder;
+import io.ostraka.node.write.InsertOutcome;
 import io.ostraka.node.write.WriteError;
 import io.ostraka.query.timeseries.BucketInsert;
 import java.util.ArrayList;
@@ -62,7 +62,7 @@ public final class InsertCommand implements Command<InsertRequest> {
         }
         return member.sessions().held(operation, session -> {
             if (!session.isNumbered()) {
-                Inserter.Outcome outcome = member.inserter(request.bypass())
+                InsertOutcome outcome = member.inserter(request.bypass())
                         .insert(namespace, request.documents(), request.ordered(), operation);
                 return WriteReply.finish(new RawBuilder().put("n", outcome.inserted()), outcome.errors());
             }
@@ -77,7 +77,7 @@ public final class InsertCommand implements Command<InsertRequest> {
             throw ILLEGAL_OPERATION.because("%s is sharded: insert its buckets through a router", series);
         }
         return BucketInsert.run(buckets.layout(), request.documents(), request.ordered(), measurements -> {
-            Inserter.Outcome outcome =
+            InsertOutcome outcome =
                     member.inserter(request.bypass()).insert(series, measurements, request.ordered(), operation);
             return WriteReply.finish(new RawBuilder(), outcome.errors());
         });
@@ -96,8 +96,9 @@ public final class InsertCommand implements Command<InsertRequest> {
                 documents.add(request.documents().get(i));
             }
         }
-        Recorded recorded = new Recorded(session, place -> options.statement(places.get(place)), _ -> ONE);
-        Inserter.Outcome outcome =
+        StatementRecorder recorded =
+                new StatementRecorder(session, place -> options.statement(places.get(place)), _ -> ONE);
+        InsertOutcome outcome =
                 member.inserter(request.bypass()).insert(namespace, documents, request.ordered(), recorded, operation);
         List<WriteError> errors = new ArrayList<>();
         for (WriteError error : outcome.errors()) {

@@ -6,10 +6,11 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.node.crud.Editor;
 import io.ostraka.node.member.Member;
-import io.ostraka.node.write.Editor;
-import io.ostraka.node.write.HeldSession;
-import io.ostraka.node.write.Recorded;
+import io.ostraka.node.session.HeldSession;
+import io.ostraka.node.session.StatementRecorder;
+import io.ostraka.node.write.EditOutcome;
 import io.ostraka.node.write.WriteError;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ final class StatementRunner {
     @FunctionalInterface
     interface Statement {
         /** Runs the statement; {@code recorded} stores its result in the same proposal. */
-        Editor.Outcome run(int index, Recorded recorded);
+        EditOutcome run(int index, StatementRecorder recorded);
     }
 
     /** Runs compatible statements in one proposal. */
@@ -30,12 +31,12 @@ final class StatementRunner {
         Optional<Editor.One> one(int index);
 
         /** See {@link Editor#together}. */
-        List<Editor.Outcome> run(List<Editor.One> statements, Recorded recorded);
+        List<EditOutcome> run(List<Editor.One> statements, StatementRecorder recorded);
     }
 
     private static final int TOGETHER_MAX = 1_000;
 
-    private final Function<Editor.Outcome, RawDocument> result;
+    private final Function<EditOutcome, RawDocument> result;
     private final Operation operation;
     private final List<RawDocument> upserted = new ArrayList<>();
     private final List<Integer> retried = new ArrayList<>();
@@ -45,7 +46,7 @@ final class StatementRunner {
     private int done;
 
     /** Creates a runner; {@code result} builds the {@code {n, nModified?, _id?}} that a retry returns. */
-    StatementRunner(Function<Editor.Outcome, RawDocument> result, Operation operation) {
+    StatementRunner(Function<EditOutcome, RawDocument> result, Operation operation) {
         this.result = result;
         this.operation = operation;
     }
@@ -77,8 +78,8 @@ final class StatementRunner {
             try {
                 if (most > 1 && i + 1 < count) {
                     int end = Math.min(count, i + most);
-                    List<Editor.Outcome> outcomes = together(session, i, end, together);
-                    for (Editor.Outcome outcome : outcomes) {
+                    List<EditOutcome> outcomes = together(session, i, end, together);
+                    for (EditOutcome outcome : outcomes) {
                         add(i++, result.apply(outcome));
                     }
                     if (i == count) {
@@ -103,7 +104,7 @@ final class StatementRunner {
         return errors.isEmpty();
     }
 
-    private List<Editor.Outcome> together(HeldSession session, int from, int end, Together together) {
+    private List<EditOutcome> together(HeldSession session, int from, int end, Together together) {
         List<Editor.One> statements = new ArrayList<>();
         for (int i = from; i < end; i++) {
             Optional<Editor.One> one =
@@ -117,7 +118,8 @@ final class StatementRunner {
                 ? List.of()
                 : together.run(
                         statements,
-                        new Recorded(session, place -> operation.options().statement(from + place), result));
+                        new StatementRecorder(
+                                session, place -> operation.options().statement(from + place), result));
     }
 
     /** An invalid statement reports its error when it runs alone. */
@@ -133,11 +135,11 @@ final class StatementRunner {
         int number = operation.options().statement(index);
         Optional<RawDocument> first = session.first(number);
         if (first.isPresent()) {
-            Recorded.checkKind(first.get(), "n");
+            StatementRecorder.checkKind(first.get(), "n");
             retried.add(number);
             return first.get();
         }
-        RawDocument answer = result.apply(statement.run(index, Recorded.one(session, number, result)));
+        RawDocument answer = result.apply(statement.run(index, StatementRecorder.one(session, number, result)));
         session.idle(number, answer);
         return answer;
     }

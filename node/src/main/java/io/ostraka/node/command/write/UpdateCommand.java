@@ -12,9 +12,10 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.command.support.DocumentCursor;
 import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.node.crud.Editor;
 import io.ostraka.node.member.Member;
-import io.ostraka.node.write.Editor;
-import io.ostraka.node.write.Recorded;
+import io.ostraka.node.session.StatementRecorder;
+import io.ostraka.node.write.EditOutcome;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.plan.FindQuery;
@@ -81,7 +82,7 @@ public final class UpdateCommand implements Command<UpdateRequest> {
                     }
 
                     @Override
-                    public List<Editor.Outcome> run(List<Editor.One> ones, Recorded recorded) {
+                    public List<EditOutcome> run(List<Editor.One> ones, StatementRecorder recorded) {
                         return member.editor(request.bypass()).together(namespace, ones, recorded, operation);
                     }
                 });
@@ -111,12 +112,12 @@ public final class UpdateCommand implements Command<UpdateRequest> {
                 : Optional.empty();
     }
 
-    private Editor.Outcome one(
+    private EditOutcome one(
             Namespace namespace,
             UpdateRequest.Statement statement,
             Bypass bypass,
             Variables shared,
-            Recorded recorded,
+            StatementRecorder recorded,
             Operation operation) {
         Variables variables = statement
                 .constants()
@@ -138,7 +139,7 @@ public final class UpdateCommand implements Command<UpdateRequest> {
     }
 
     /** Builds a statement's result, which is also stored for retries. */
-    private static RawDocument result(Editor.Outcome outcome) {
+    private static RawDocument result(EditOutcome outcome) {
         RawBuilder result = new RawBuilder(64)
                 .put("n", (int) (outcome.upserted().isPresent() ? 1 : outcome.matched()))
                 .put("nModified", (int) outcome.modified());

@@ -10,11 +10,12 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.WriteScope;
 import io.ostraka.node.command.support.DocumentCursor;
 import io.ostraka.node.command.support.FindQueryParser;
+import io.ostraka.node.crud.Editor;
 import io.ostraka.node.member.Member;
+import io.ostraka.node.session.StatementRecorder;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.write.Edit;
-import io.ostraka.node.write.Editor;
-import io.ostraka.node.write.Recorded;
+import io.ostraka.node.write.EditOutcome;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.pipeline.Pipeline;
@@ -40,7 +41,7 @@ public final class UpdateExecutor {
      * @param supplied the document that an upsert inserts instead of the update's result
      * @param within the shard key ranges that a multi-update is restricted to
      */
-    public Editor.Outcome update(
+    public EditOutcome update(
             Namespace namespace,
             FindQuery query,
             Modification modification,
@@ -51,7 +52,7 @@ public final class UpdateExecutor {
             Optional<RawDocument> supplied,
             Bypass bypass,
             Optional<WriteScope> within,
-            Recorded recorded,
+            StatementRecorder recorded,
             Operation operation) {
         Editor editor = member.editor(bypass);
         Update update = parse(modification, arrayFilters, variables, editor);
@@ -62,7 +63,7 @@ public final class UpdateExecutor {
         if (!multi) {
             return editor.one(namespace, one.selection(), one.edit(), one.upsert(), recorded, operation);
         }
-        Editor.Outcome outcome = editor.many(namespace, one.selection(), one.edit(), within, operation);
+        EditOutcome outcome = editor.many(namespace, one.selection(), one.edit(), within, operation);
         return outcome.matched() == 0 && upsert
                 ? editor.one(namespace, one.selection(), one.edit(), one.upsert(), recorded, operation)
                 : outcome;
@@ -147,12 +148,12 @@ public final class UpdateExecutor {
     }
 
     /** Deletes the first matching document, or all. */
-    public Editor.Outcome delete(
+    public EditOutcome delete(
             Namespace namespace,
             FindQuery query,
             boolean multi,
             Optional<WriteScope> within,
-            Recorded recorded,
+            StatementRecorder recorded,
             Operation operation) {
         Selection selection = selection(query, operation);
         return multi

@@ -1,0 +1,446 @@
+package io.ostraka.node.collection;
+
+import static io.ostraka.core.error.ErrorCode.COLLECTION_UUID_MISMATCH;
+import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_CANNOT_BE_SHARDED;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
+import static io.ostraka.core.error.ErrorCode.OUT_CANNOT_BE_CAPPED;
+
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.Ownership;
+import io.ostraka.node.catalog.CatalogChange;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ListedOptions;
+import io.ostraka.node.index.IndexWriter;
+import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.lock.LockTables;
+import io.ostraka.node.view.StoredFormat;
+import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.ReservedCollections;
+import io.ostraka.node.write.Term;
+import io.ostraka.node.write.WriteParts;
+import io.ostraka.query.index.IndexDefinition;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+
+/** Creates, drops and renames collections, and changes what the catalog says of them. Safe for many threads. */
+public final class CollectionWriter {
+    /** The field of a {@code collMod}'s row that tells what was there before. */
+    public static final String STATE_BEFORE = "stateBeforeChange";
+
+    private final WriteParts parts;
+
+    public CollectionWriter(WriteParts parts) {
+        this.parts = parts;
+    }
+
+    /**
+     * A collection to be made.
+     *
+     * @param uuid its identity, where somebody else has chosen it
+     * @param options shown by {@code listCollections}
+     * @param indexes beside the one on {@code _id}
+     * @param ownership what this shard owns of it, for a sharded one
+     */
+    public record Definition(
+            Optional<UUID> uuid, BsonDocument options, List<IndexDefinition> indexes, Optional<Ownership> ownership) {
+        public static final Definition PLAIN =
+                new Definition(Optional.empty(), new BsonDocument(), List.of(), Optional.empty());
+    }
+
+    /**
+     * Creates a collection. One that is there already with the same options is left as it is.
+     *
+     * @return whether it was made
+     * @throws io.ostraka.core.error.CommandException 48 NamespaceExists where the options differ, 361 where the UUID does
+     */
+    public boolean create(Namespace namespace, Definition definition, Operation operation) {
+
+        return create(namespace, definition, existing -> checkSame(existing, definition), operation);
+    }
+
+    private boolean create(
+            Namespace namespace, Definition definition, Consumer<CollectionEntry> checkExisting, Operation operation) {
+        return change(namespace, operation, (term, existing, changes) -> {
+            parts.checkDdl(operation, namespace, existing);
+            if (existing.isPresent()) {
+                checkExisting.accept(existing.get());
+                return false;
+            }
+            definition.uuid().flatMap(parts.views().catalog()::find).ifPresent(other -> {
+                // It was renamed since its UUID was read: two of one UUID would be taken for each other.
+                throw COLLECTION_UUID_MISMATCH.because(
+                        "Collection UUID does not match that specified: it belongs to %s", other.namespace());
+            });
+            addCreate(parts, term, namespace, definition, changes);
+            return true;
+        });
+    }
+
+    /** Adds what makes a collection. */
+    public static void addCreate(
+            WriteParts parts, Term term, Namespace namespace, Definition definition, ChangeList changes) {
+        parts.proposer().checkDisk();
+        UUID uuid = definition.uuid().orElseGet(() -> parts.ids().uuid());
+        CollectionEntry entry =
+                CollectionEntry.fresh(term.nextIdent(), term.nextIdent(), namespace, uuid, definition.options());
+        entry = entry.withOwnership(definition.ownership());
+        for (IndexDefinition index : definition.indexes()) {
+            if (!index.isId()) {
+                entry = entry.withIndex(new IndexEntry(
+                        term.nextIdent(),
+                        StoredFormat.assignHash(parts.views(), entry, index),
+                        IndexEntry.State.READY,
+                        0));
+            }
+        }
+
+        changes.catalog(new CatalogChange.Create(entry));
+        BsonDocument command = new BsonDocument("create", new BsonString(namespace.collection()));
+        command.putAll(definition.options());
+        changes.command(namespace, Optional.of(uuid), command);
+    }
+
+    private static void checkUuid(CollectionEntry existing, Definition wanted) {
+        if (wanted.uuid().isPresent() && !wanted.uuid().get().equals(existing.uuid())) {
+            throw COLLECTION_UUID_MISMATCH.because(
+                    "Collection UUID does not match that specified: %s has a different UUID", existing.namespace());
+        }
+    }
+
+    public static void checkSame(CollectionEntry existing, Definition wanted) {
+        checkUuid(existing, wanted);
+        if (!ListedOptions.areEquivalent(existing.options(), wanted.options())) {
+            throw NAMESPACE_EXISTS.because(
+                    "namespace %s already exists, but with different options: %s",
+                    existing.namespace(), existing.options().toJson());
+        }
+    }
+
+    /**
+     * Makes a plain collection for a write that found none. One that somebody made in between is what the write wants,
+     * whatever its options.
+     *
+     * @return whether it was made
+     */
+    public boolean createImplicitly(Namespace namespace, Operation operation) {
+        return create(namespace, Definition.PLAIN, _ -> {}, operation);
+    }
+
+    /** Drops a collection; false if there is none. */
+    public boolean drop(Namespace namespace, Operation operation) {
+        return drop(namespace, _ -> true, operation);
+    }
+
+    /** Drops the collection of a UUID and no other one that has its name by then; false if there is none. */
+    public boolean drop(Namespace namespace, UUID uuid, Operation operation) {
+        return drop(namespace, entry -> entry.uuid().equals(uuid), operation);
+    }
+
+    private boolean drop(Namespace namespace, Predicate<CollectionEntry> which, Operation operation) {
+        ReservedCollections.checkWritable(namespace);
+        return change(namespace, operation, (_, found, changes) -> {
+            Optional<CollectionEntry> existing = found.filter(which);
+            parts.checkDdl(operation, namespace, existing);
+            existing.ifPresent(entry -> {
+                changes.catalog(new CatalogChange.Drop(entry.ident()));
+                changes.command(
+                        namespace,
+                        Optional.of(entry.uuid()),
+                        new BsonDocument("drop", new BsonString(namespace.collection())));
+            });
+            return existing.isPresent();
+        });
+    }
+
+    /** Drops all collections of a database, those too that are being made when this is called, and answers their number. */
+    public int dropDatabase(String database, Operation operation) {
+        // In this order: whoever makes one holds its lock until it is in the catalog.
+        Set<Namespace> names = locked(database);
+        parts.views().catalog().ofDatabase(database).forEach(entry -> names.add(entry.namespace()));
+        int dropped = 0;
+        for (Namespace name : names) {
+            dropped += drop(name, operation) ? 1 : 0;
+        }
+        return dropped;
+    }
+
+    /** Waits until the collections of a database that are being made when this is called are in the catalog, or given up. */
+    public void awaitMade(String database, Operation operation) {
+        LockTables locks = parts.terms().current().locks();
+        for (Namespace name : locked(database)) {
+            if (parts.views().catalog().find(name).isPresent()) {
+                continue; // what is done there makes nothing
+            }
+            locks.begin().collection(name, true, operation).close();
+        }
+    }
+
+    private Set<Namespace> locked(String database) {
+        return parts.terms().current().locks().uses().stream()
+                .map(use -> Namespace.parse(use.namespace()))
+                .filter(name -> name.database().equals(database))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Tells change streams that a database is gone, all of whose collections have been dropped. */
+    public void databaseDropped(String database, Operation operation) {
+        new AtomicWrite(parts).run(List.of(), List.of(), operation, write -> {
+            write.command(new Namespace(database, "cmd"), new BsonDocument("dropDatabase", new BsonInt32(1)));
+            return null;
+        });
+    }
+
+    /** @throws io.ostraka.core.error.CommandException 26 without a source, 48 with a target that must not be dropped */
+    public void rename(Namespace from, Namespace to, boolean dropTarget, Operation operation) {
+        ReservedCollections.checkWritable(from);
+        ReservedCollections.checkWritable(to);
+        Term term = parts.terms().current();
+        LockSet locks = term.locks().begin().collections(List.of(), List.of(from, to), operation);
+        propose(locks, operation, changes -> {
+            Optional<CollectionEntry> found = parts.views().catalog().find(from);
+            parts.checkDdl(operation, from, found);
+            CollectionEntry source =
+                    found.orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Source collection %s does not exist", from));
+            source.checkIsCollection();
+            Optional<CollectionEntry> target = parts.views().catalog().find(to);
+            target.ifPresent(CollectionEntry::checkIsCollection);
+            if (target.isPresent()) {
+                if (!dropTarget) {
+                    throw NAMESPACE_EXISTS.because("target namespace exists: %s", to);
+                }
+                if (operation.options().shardVersion().isPresent()
+                        && target.get().ownership().isPresent()) {
+                    throw CONFLICTING_OPERATION_IN_PROGRESS.because(
+                            "target namespace %s is being sharded; try again", to);
+                }
+                changes.catalog(new CatalogChange.Drop(target.get().ident()));
+            }
+            changes.catalog(new CatalogChange.Rename(source.ident(), to));
+            changes.command(
+                    from,
+                    Optional.of(source.uuid()),
+                    new BsonDocument("renameCollection", new BsonString(from.toString()))
+                            .append("to", new BsonString(to.toString()))
+                            .append(
+                                    "dropTarget",
+                                    target.<BsonValue>map(CollectionEntry::uuidValue)
+                                            .orElse(BsonBoolean.FALSE)));
+            return true;
+        });
+    }
+
+    /**
+     * Makes a capped collection of one that is none, and takes away what is too much. Its documents and indexes stay where
+     * they are: their order is that of insertion already.
+     *
+     * @param options of the collection afterwards
+     * @param command as the oplog tells it
+     * @throws io.ostraka.core.error.CommandException 26 without the collection, 20 for a sharded one, 72 for one whose documents are in another order
+     */
+    public void convertToCapped(
+            Namespace namespace,
+            Function<CollectionEntry, BsonDocument> options,
+            BsonDocument command,
+            Operation operation) {
+        ReservedCollections.checkWritable(namespace);
+        AtomicReference<CollectionEntry> converted = new AtomicReference<>();
+        boolean unused = change(namespace, operation, (_, existing, changes) -> {
+            parts.checkDdl(operation, namespace, existing);
+            CollectionEntry entry =
+                    existing.orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
+            entry.checkMayBeCapped();
+            changes.catalog(new CatalogChange.SetOptions(entry.ident(), options.apply(entry)));
+            changes.command(namespace, Optional.of(entry.uuid()), command);
+            converted.set(entry);
+            return true;
+        });
+        parts.capped().trim(converted.get(), operation);
+    }
+
+    /**
+     * What a {@code collMod} changes.
+     *
+     * @param options of the collection afterwards
+     * @param index whose definition is changed, with how
+     */
+    public record Modification(Function<CollectionEntry, BsonDocument> options, Optional<IndexChange> index) {}
+
+    /**
+     * A change of an index.
+     *
+     * @param which finds the index, or says that there is none (27)
+     * @param shown what it changes, of an index as it is
+     */
+    public record IndexChange(
+            Function<CollectionEntry, IndexEntry> which,
+            UnaryOperator<IndexDefinition> change,
+            Function<IndexDefinition, BsonDocument> shown) {}
+
+    /** An index before and after. */
+    public record ModifiedIndex(IndexDefinition before, IndexDefinition after) {}
+
+    /**
+     * Changes options and an index of a collection at once.
+     *
+     * @param command as the oplog tells it
+     * @throws io.ostraka.core.error.CommandException 26 without the collection, 370 where the last index that supports the shard key would be hidden
+     */
+    public Optional<ModifiedIndex> modify(
+            Namespace namespace, Modification modification, BsonDocument command, Operation operation) {
+        AtomicReference<ModifiedIndex> modified = new AtomicReference<>();
+        boolean unused = change(namespace, operation, (_, existing, changes) -> {
+            parts.checkDdl(operation, namespace, existing);
+            CollectionEntry entry =
+                    existing.orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
+            BsonDocument options = modification.options().apply(entry);
+            if (!options.equals(entry.options())) {
+                changes.catalog(new CatalogChange.SetOptions(entry.ident(), options));
+            }
+            modification.index().ifPresent(change -> {
+                IndexEntry index = change.which().apply(entry);
+                IndexDefinition after = change.change().apply(index.definition());
+                if (after.hidden()) {
+                    IndexWriter.checkShardKeyKept(entry, each -> each.ident() != index.ident());
+                }
+                modified.set(new ModifiedIndex(index.definition(), after));
+                changes.catalog(new CatalogChange.PutIndex(entry.ident(), index.with(after)));
+            });
+            BsonDocument before = new BsonDocument("collectionOptions", new BsonDocument("uuid", entry.uuidValue()));
+            before.getDocument("collectionOptions").putAll(entry.options());
+            Optional.ofNullable(modified.get())
+                    .ifPresent(index -> before.append(
+                            "indexOptions",
+                            modification.index().orElseThrow().shown().apply(index.before())));
+            changes.command(
+                    namespace, Optional.of(entry.uuid()), command.clone().append(STATE_BEFORE, before));
+            return true;
+        });
+        return Optional.ofNullable(modified.get());
+    }
+
+    /**
+     * Makes this shard's part of a collection, or gives the one that is there the options and changeable parts of indexes
+     * that the collection has elsewhere: without chunks it heard of no change. Indexes that are not there elsewhere go, as long as
+     * it owns nothing.
+     *
+     * @return whether it was made
+     */
+    public boolean createAlike(Namespace namespace, Definition definition, Operation operation) {
+        boolean made = create(namespace, definition, existing -> checkUuid(existing, definition), operation);
+        if (!made) {
+            boolean unused = change(namespace, operation, (_, existing, changes) -> {
+                existing.ifPresent(entry -> align(entry, definition, changes));
+                return true;
+            });
+        }
+        return made;
+    }
+
+    /**
+     * Makes a collection with the options and indexes of another one, or a plain one where there is none.
+     *
+     * @throws io.ostraka.core.error.CommandException 166 where the other is a view, 28769 where it is on several shards, 17152 where it is capped
+     */
+    public void createLike(Namespace fresh, Namespace like, Operation operation) {
+        Optional<CollectionEntry> model = parts.views().catalog().find(like);
+        model.ifPresent(entry -> {
+            entry.checkIsCollection();
+            if (entry.ownership().isPresent()) {
+                throw NAMESPACE_CANNOT_BE_SHARDED.because(
+                        "namespace '%s' is sharded: $out can only write an unsharded collection; use $merge", like);
+            }
+            if (entry.capped().isPresent()) {
+                throw OUT_CANNOT_BE_CAPPED.because("namespace '%s' is capped so it can't be used for $out", like);
+            }
+        });
+        Definition definition = model.map(entry -> new Definition(
+                        Optional.empty(),
+                        entry.options(),
+                        entry.indexes().stream().map(IndexEntry::definition).toList(),
+                        Optional.empty()))
+                .orElse(Definition.PLAIN);
+        boolean unused = create(fresh, definition, operation);
+    }
+
+    private static void align(CollectionEntry entry, Definition definition, ChangeList changes) {
+        if (!entry.options().equals(definition.options())) {
+            changes.catalog(new CatalogChange.SetOptions(entry.ident(), definition.options()));
+        }
+        boolean ownsNothing =
+                entry.ownership().map(owned -> owned.owned().isEmpty()).orElse(true);
+        for (IndexEntry index : entry.indexes()) {
+            boolean wanted = index.definition().isId()
+                    || definition.indexes().stream().anyMatch(other -> canBecome(index.definition(), other));
+            if (ownsNothing && !wanted) {
+                changes.catalog(new CatalogChange.DropIndex(entry.ident(), index.ident()));
+            }
+        }
+        for (IndexDefinition wanted : definition.indexes()) {
+            entry.index(wanted.name())
+                    .filter(index -> canBecome(index.definition(), wanted)
+                            && !index.definition().equals(wanted))
+                    .map(index -> index.with(index.definition()
+                            .withHidden(wanted.hidden())
+                            .withExpireAfterSeconds(wanted.expireAfterSeconds())
+                            .withUniqueness(wanted.uniqueness())))
+                    .ifPresent(index -> changes.catalog(new CatalogChange.PutIndex(entry.ident(), index)));
+        }
+    }
+
+    /** Whether an index differs from another only in what {@code collMod} can change. */
+    private static boolean canBecome(IndexDefinition index, IndexDefinition wanted) {
+        return index.name().equals(wanted.name())
+                && index.withExpireAfterSeconds(wanted.expireAfterSeconds())
+                        .withUniqueness(wanted.uniqueness())
+                        .isSameIndex(wanted);
+    }
+
+    /** A change of one collection's entry under its exclusive lock. */
+    @FunctionalInterface
+    public interface Evaluation {
+        boolean evaluate(Term term, Optional<CollectionEntry> existing, ChangeList changes);
+    }
+
+    public boolean change(Namespace namespace, Operation operation, Evaluation evaluation) {
+        Term term = parts.terms().current();
+        LockSet locks = term.locks().begin().collection(namespace, true, operation);
+        return propose(
+                locks,
+                operation,
+                changes -> evaluation.evaluate(term, parts.views().catalog().find(namespace), changes));
+    }
+
+    private boolean propose(LockSet locks, Operation operation, Function<ChangeList, Boolean> evaluation) {
+        boolean proposed = false;
+        try {
+            ChangeList changes = parts.changes();
+            boolean result = evaluation.apply(changes);
+            proposed = true;
+            parts.proposer().propose(locks, changes, operation);
+            return result;
+        } finally {
+            if (!proposed) {
+                locks.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,4 @@
+/**
+ * Creating, modifying, renaming and dropping collections.
+ */
+package io.ostraka.node.collection;

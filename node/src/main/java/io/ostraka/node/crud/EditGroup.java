@@ -1,0 +1,417 @@
+package io.ostraka.node.crud;
+
+import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
+import static io.ostraka.core.error.ErrorCode.UPDATED_TOO_LARGE;
+import static io.ostraka.core.error.ErrorCode.WOULD_CHANGE_OWNING_SHARD;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.lock.IndexKey;
+import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.session.StatementRecorder;
+import io.ostraka.node.view.PresentView;
+import io.ostraka.node.view.Selection;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.DocumentKeys;
+import io.ostraka.node.write.DocumentOwnership;
+import io.ostraka.node.write.Edit;
+import io.ostraka.node.write.EditOutcome;
+import io.ostraka.node.write.NewDocument;
+import io.ostraka.node.write.Proposer;
+import io.ostraka.node.write.Term;
+import io.ostraka.node.write.UniqueCheck;
+import io.ostraka.node.write.WaitingEdits;
+import io.ostraka.node.write.WriteLimits;
+import io.ostraka.node.write.WriteParts;
+import io.ostraka.replication.Fate;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+
+/**
+ * Edits a few documents in one proposal: locks them in RecordId order, reads them again, evaluates, locks the keys they
+ * take, checks them, proposes. One thread, used once; while it waits for its only document another one may take it along, see
+ * {@link WaitingEdits}.
+ */
+final class EditGroup implements WaitingEdits.Candidate {
+    /**
+     * What became of the group.
+     *
+     * @param matched documents that were still there and still matched
+     * @param modified those among them that were changed or deleted
+     * @param blocked whether a document is being handed over: then nothing was done, and the caller waits and tries again
+     * @param before the last document edited, as it was
+     * @param after the same as it is now, unless it was deleted
+     */
+    record Result(
+            int matched, int modified, boolean blocked, Optional<RawDocument> before, Optional<RawDocument> after) {
+        static final Result BLOCKED = new Result(0, 0, true, Optional.empty(), Optional.empty());
+    }
+
+    private record Edited(
+            RecordId id,
+            RawDocument before,
+            Optional<RawDocument> after,
+            List<DocumentKeys> keysBefore,
+            List<DocumentKeys> keysAfter) {}
+
+    /** Edits of others that are proposed with one's own, at most. */
+    private static final int ALONG_MAX = 128;
+
+    private final WriteParts parts;
+    private final Term term;
+    private final LockSet locks;
+    private final CollectionEntry collection;
+    private final Selection selection;
+    private final Edit edit;
+    private final boolean many;
+    private final StatementRecorder recorded;
+    private final PresentView present;
+    private final Operation operation;
+    private final List<Edited> edited = new ArrayList<>();
+    private int matched;
+    private long outputBytes;
+    private Optional<RawDocument> lastBefore = Optional.empty();
+    private Optional<RawDocument> lastAfter = Optional.empty();
+
+    /**
+     * @param many whether it is part of an edit of all documents that match, which keep their shard keys
+     * @param recorded of the one document there is, where it is a retryable write
+     * @param present closed before the proposal: a snapshot is not kept while that is written
+     * @param locks holds the collection; let go of by {@link #run} in every case
+     */
+    EditGroup(
+            WriteParts parts,
+            Term term,
+            LockSet locks,
+            CollectionEntry collection,
+            Selection selection,
+            Edit edit,
+            boolean many,
+            StatementRecorder recorded,
+            PresentView present,
+            Operation operation) {
+        this.parts = parts;
+        this.term = term;
+        this.locks = locks;
+        this.collection = collection;
+        this.selection = selection;
+        this.edit = edit;
+        this.many = many;
+        this.recorded = recorded;
+        this.present = present;
+        this.operation = operation;
+    }
+
+    /**
+     * Edits documents until their results fill a proposal.
+     *
+     * @param seen the documents as they were found; a multi-document edit removes those it has processed
+     */
+    Result run(Map<RecordId, RawDocument> seen) {
+        boolean proposed = false;
+        try {
+            if (!edit.frees()) {
+                parts.proposer().checkDisk();
+            }
+            Map<RecordId, RawDocument> inOrder = seen.size() == 1 ? seen : new TreeMap<>(seen);
+            for (Map.Entry<RecordId, RawDocument> each : inOrder.entrySet()) {
+                if (!lock(each.getKey(), each.getValue())) {
+                    return new Result(matched, edited.size(), false, lastBefore, lastAfter);
+                }
+            }
+            View view = present.get(); // of what was written before these locks were free
+            List<RecordId> processed = new ArrayList<>(inOrder.size());
+            for (Map.Entry<RecordId, RawDocument> each : inOrder.entrySet()) {
+                if (!evaluate(view, each.getKey(), each.getValue())) {
+                    return Result.BLOCKED;
+                }
+                processed.add(each.getKey());
+                if (outputBytes >= WriteLimits.PROPOSAL_BYTES) {
+                    break;
+                }
+            }
+            if (many) {
+                processed.forEach(seen::remove);
+            }
+            ChangeList changes = changes();
+            present.close();
+            recorded.session().addTo(changes, collection.uuid(), locks);
+            proposed = true;
+            if (many || edited.isEmpty() || lastAfter.isEmpty()) {
+                parts.proposer().propose(locks, changes, operation);
+            } else {
+                parts.proposer().propose(locks, changes, new Behind(), operation);
+            }
+            return new Result(matched, edited.size(), false, lastBefore, lastAfter);
+        } finally {
+            if (!proposed) {
+                present.close();
+                locks.close();
+            }
+        }
+    }
+
+    /** Waits for a document; false if this edit was taken along by another one meanwhile, and is done. */
+    private boolean lock(RecordId id, RawDocument document) {
+        Optional<byte[]> shardKey = DocumentOwnership.shardKey(collection, document);
+        int ident = collection.ident();
+        if (many) {
+            locks.document(ident, id, shardKey, operation);
+            return true;
+        }
+        if (locks.tryDocument(ident, id, shardKey)) {
+            return true;
+        }
+        WaitingEdits.Waiting waiting = term.waiting().add(ident, id, this);
+        try {
+            if (locks.documentUnless(ident, id, shardKey, waiting.taken(), operation)) {
+                return true;
+            }
+        } finally {
+            if (!term.waiting().remove(ident, id, waiting)) {
+                // Whatever has ended the wait: somebody else is at work here, and will have done in a moment.
+                Optional<WaitingEdits.Along> unused = waiting.evaluated().join();
+            }
+        }
+        Optional<WaitingEdits.Along> along = waiting.evaluated().join();
+        if (along.isEmpty()) {
+            locks.document(ident, id, shardKey, operation);
+            return true;
+        }
+        parts.proposer().await(locks, along.get().fate(), along.get().changes(), operation);
+        return false;
+    }
+
+    /** The edits that wait for the document this one has changed. */
+    private final class Behind implements Proposer.Company {
+        private final List<WaitingEdits.Along> along = new ArrayList<>();
+
+        @Override
+        public List<ChangeList> changes() {
+            RecordId id = edited.getFirst().id;
+            RawDocument pending = lastAfter.orElseThrow();
+            long bytes = 0;
+            while (along.size() < ALONG_MAX && bytes < WriteLimits.PROPOSAL_BYTES) {
+                Optional<WaitingEdits.Waiting> next = term.waiting().take(collection.ident(), id);
+                if (next.isEmpty()) {
+                    break;
+                }
+                WaitingEdits.Candidate edit = next.get().edit();
+                Optional<WaitingEdits.Along> taken = edit.evaluateOn(pending, id, locks)
+                        .map(changes -> new WaitingEdits.Along(changes, new CompletableFuture<>()));
+                if (taken.isPresent()) {
+                    along.add(taken.get());
+                    bytes += taken.get().changes().bytes();
+                    pending = edit.postImage();
+                }
+                boolean unused = next.get().evaluated().complete(taken);
+            }
+            return along.stream().map(WaitingEdits.Along::changes).toList();
+        }
+
+        @Override
+        public void follow(CompletableFuture<Fate> fate) {
+            if (along.isEmpty()) {
+                return;
+            }
+            CompletableFuture<Fate> unused =
+                    fate.whenComplete((known, failure) -> along.forEach(each -> each.tell(known, failure)));
+        }
+    }
+
+    /**
+     * Evaluates this edit on a document that is not written yet, for who has locked it. Only what needs no further lock, and
+     * leaves the document where it is; everything else has its own turn, and errors too.
+     */
+    @Override
+    public Optional<ChangeList> evaluateOn(RawDocument pending, RecordId id, LockSet theirs) {
+        try {
+            operation.checkAlive();
+            if (!selection.test(collection).test(pending)) {
+                return Optional.empty();
+            }
+            Optional<RawDocument> after = edit.applyIn(collection, pending);
+            if (after.isEmpty() || after.get().equals(pending) || !staysHere(pending, after.get())) {
+                return Optional.empty();
+            }
+            checkSize(after.get());
+            parts.validators().check(collection, pending, after.get());
+            Edited evaluated = new Edited(
+                    id,
+                    pending,
+                    after,
+                    parts.indexer().keys(collection, pending),
+                    parts.indexer().keys(collection, after.get()));
+            if (!newUniqueKeys(evaluated).isEmpty()) {
+                return Optional.empty();
+            }
+            edited.add(evaluated);
+            matched = 1;
+            lastBefore = Optional.of(pending);
+            lastAfter = after;
+            ChangeList changes = changes();
+            recorded.session().addTo(changes, collection.uuid(), theirs);
+            operation.proposes();
+            return Optional.of(changes);
+        } catch (CommandException later) {
+            edited.clear();
+            matched = 0;
+            return Optional.empty();
+        }
+    }
+
+    private boolean staysHere(RawDocument before, RawDocument after) {
+        Optional<byte[]> key = DocumentOwnership.shardKey(collection, before);
+        if (key.isEmpty()) {
+            return true;
+        }
+        CollectionEntry now =
+                parts.views().catalog().byIdent(collection.ident()).orElse(collection);
+        boolean stays = Arrays.equals(
+                        key.get(), DocumentOwnership.shardKey(collection, after).orElseThrow())
+                && DocumentOwnership.of(now, collection, key) == DocumentOwnership.OWNED;
+        if (stays) {
+            parts.guard().wrote(now, key.get(), after.size());
+        }
+        return stays;
+    }
+
+    private static List<IndexKey> newUniqueKeys(Edited each) {
+        List<IndexKey> fresh = new ArrayList<>();
+        for (int i = 0; i < each.keysAfter.size(); i++) {
+            UniqueCheck.toLock(each.keysAfter.get(i), each.keysBefore.get(i).keys(), fresh);
+        }
+        return fresh;
+    }
+
+    /** False if the document, before or after, is being handed over. */
+    private boolean evaluate(View view, RecordId id, RawDocument seen) {
+        Optional<RawDocument> found = view.document(collection, id);
+        if (found.isEmpty()
+                || !found.get().equals(seen) && !selection.test(collection).test(found.get())) {
+            return true;
+        }
+        RawDocument before = found.get();
+        Optional<RawDocument> after = edit.applyIn(collection, before);
+        after.ifPresent(EditGroup::checkSize);
+        if (!mayStay(id, before, after)) {
+            return false;
+        }
+        matched++;
+        lastBefore = Optional.of(before);
+        lastAfter = after;
+        if (edit.modifies(before, after)) {
+            after.ifPresent(document -> parts.validators().check(collection, before, document));
+            edited.add(new Edited(
+                    id,
+                    before,
+                    after,
+                    parts.indexer().keys(collection, before),
+                    after.map(document -> parts.indexer().keys(collection, document))
+                            .orElse(List.of())));
+            outputBytes += after.map(RawDocument::size).orElse(0);
+        }
+        return true;
+    }
+
+    static void checkSize(RawDocument document) {
+        if (document.size() > NewDocument.MAX_BYTES) {
+            throw UPDATED_TOO_LARGE.because("Resulting document after update is larger than %d", NewDocument.MAX_BYTES);
+        }
+    }
+
+    /** Asks for ownership of both keys, after both are known to whoever drains a range. */
+    private boolean mayStay(RecordId id, RawDocument before, Optional<RawDocument> after) {
+        Optional<byte[]> keyBefore = DocumentOwnership.shardKey(collection, before);
+        if (keyBefore.isEmpty()) {
+            return true; // sharded since or not: a document stays where it is, and this lock is in the way of its move
+        }
+        locks.concerns(collection.ident(), id, keyBefore.get());
+        Optional<byte[]> keyAfter = after.flatMap(document -> DocumentOwnership.shardKey(collection, document));
+        keyAfter.ifPresent(key -> locks.concerns(collection.ident(), id, key));
+        CollectionEntry now =
+                parts.views().catalog().byIdent(collection.ident()).orElse(collection);
+        DocumentOwnership placement = many
+                ? DocumentOwnership.ofMany(now, collection, keyBefore)
+                : DocumentOwnership.of(now, collection, keyBefore);
+        if (placement == DocumentOwnership.UNOWNED) {
+            throw parts.guard().unowned(operation, now);
+        }
+        if (placement == DocumentOwnership.BLOCKED) {
+            return false;
+        }
+        keyAfter.ifPresent(key -> parts.guard().wrote(now, key, after.get().size()));
+        if (keyAfter.isEmpty() || Arrays.equals(keyBefore.get(), keyAfter.get())) {
+            return true;
+        }
+        if (many) {
+            throw INVALID_OPTIONS.because(
+                    "Multi-update operations are not allowed when updating the shard key field. Update one "
+                            + "document at a time.");
+        }
+        return switch (DocumentOwnership.of(now, collection, keyAfter)) {
+            case OWNED -> true;
+            case BLOCKED -> false;
+            case UNOWNED ->
+                throw WOULD_CHANGE_OWNING_SHARD
+                        .because(
+                                "The new shard key value belongs to another shard, which is not supported. Insert the new"
+                                        + " document and delete the old one.")
+                        .with(new BsonDocument("preImage", before.toBson())
+                                .append("postImage", after.get().toBson())
+                                .append("shouldUpsert", BsonBoolean.FALSE));
+        };
+    }
+
+    private ChangeList changes() {
+        List<IndexKey> fresh = new ArrayList<>();
+        edited.forEach(each -> fresh.addAll(newUniqueKeys(each)));
+        ChangeList changes = parts.changes();
+        recorded.session().undo();
+        recorded.under(0, changes);
+        changes.editedBy(edit);
+        if (!edited.isEmpty()) {
+            recorded.did(0, new EditOutcome(matched, edited.size(), Optional.empty(), lastBefore, lastAfter));
+        }
+        if (fresh.isEmpty()) {
+            edited.forEach(each -> add(changes, each));
+            return changes;
+        }
+        locks.keys(fresh, operation);
+        try (UniqueCheck unique = UniqueCheck.of(present.get(), collection)) {
+            for (Edited each : edited) {
+                if (each.after.isPresent()) {
+                    unique.take(each.id, each.keysAfter, each.keysBefore);
+                } else {
+                    unique.free(each.id, each.keysBefore);
+                }
+                add(changes, each);
+            }
+        }
+        return changes;
+    }
+
+    private void add(ChangeList changes, Edited each) {
+        if (each.after.isPresent()) {
+            changes.update(collection, each.id, each.before, each.after.get(), each.keysBefore, each.keysAfter, true);
+        } else {
+            changes.delete(collection, each.id, each.before, each.keysBefore, true);
+        }
+    }
+
+    @Override
+    public RawDocument postImage() {
+        return lastAfter.orElseThrow();
+    }
+}

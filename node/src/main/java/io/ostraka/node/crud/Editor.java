@@ -1,0 +1,296 @@
+package io.ostraka.node.crud;
+
+import static io.ostraka.core.error.ErrorCode.DUPLICATE_KEY;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.WriteScope;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.session.StatementRecorder;
+import io.ostraka.node.transaction.Transaction;
+import io.ostraka.node.transaction.TransactionWriter;
+import io.ostraka.node.transaction.Transactions;
+import io.ostraka.node.view.CatalogWatch;
+import io.ostraka.node.view.PresentView;
+import io.ostraka.node.view.Selection;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.DocumentOwnership;
+import io.ostraka.node.write.Edit;
+import io.ostraka.node.write.EditOutcome;
+import io.ostraka.node.write.InsertOutcome;
+import io.ostraka.node.write.ReservedCollections;
+import io.ostraka.node.write.Term;
+import io.ostraka.node.write.WriteLimits;
+import io.ostraka.node.write.WriteParts;
+import io.ostraka.query.execute.Execution;
+import io.ostraka.query.execute.Row;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** Updates and deletes documents that a selection finds. Safe for many threads. */
+public final class Editor {
+
+    /**
+     * A statement that edits the first document its selection finds.
+     *
+     * @param upsert makes the document to insert where none is found
+     */
+    public record One(Selection selection, Edit edit, Optional<Supplier<RawDocument>> upsert) {}
+
+    private final WriteParts parts;
+    private final Transactions transactions;
+
+    public Editor(WriteParts parts, Transactions transactions) {
+        this.transactions = transactions;
+        this.parts = parts;
+    }
+
+    /** A client's replacement with its empty timestamps filled, as those of new documents are. */
+    public RawDocument dated(RawDocument replacement) {
+        return parts.dated(replacement);
+    }
+
+    /**
+     * Edits the first document the selection finds.
+     *
+     * @param upsert makes the document to insert where none is found
+     */
+    public EditOutcome one(
+            Namespace namespace,
+            Selection selection,
+            Edit edit,
+            Optional<Supplier<RawDocument>> upsert,
+            Operation operation) {
+        return one(namespace, selection, edit, upsert, StatementRecorder.NOT, operation);
+    }
+
+    /** The same as a retryable write. */
+    public EditOutcome one(
+            Namespace namespace,
+            Selection selection,
+            Edit edit,
+            Optional<Supplier<RawDocument>> upsert,
+            StatementRecorder recorded,
+            Operation operation) {
+        ReservedCollections.checkWritable(namespace);
+        // One is wanted: a sort then keeps one document in memory instead of all.
+        Selection first = new Selection(selection.query().limited(1), selection.test(), selection.context());
+        Optional<Transaction> transaction = transactions.of(operation);
+        if (transaction.isPresent()) {
+            return new TransactionWriter(parts, transaction.get(), operation).one(namespace, first, edit, upsert);
+        }
+        try (PresentView present = recorded.session().present(parts.views())) {
+            return one(namespace, first, edit, upsert, recorded, present, operation);
+        }
+    }
+
+    private EditOutcome one(
+            Namespace namespace,
+            Selection selection,
+            Edit edit,
+            Optional<Supplier<RawDocument>> upsert,
+            StatementRecorder recorded,
+            PresentView present,
+            Operation operation) {
+        CommandException duplicate = null;
+        CatalogWatch watch = parts.views().watch(operation, () -> parts.guard().waits(operation, namespace));
+        while (true) {
+            operation.checkAlive();
+            watch.note();
+            Optional<Row> found = first(namespace, selection, present.get(), operation);
+            if (found.isEmpty()) {
+                if (upsert.isEmpty()) {
+                    return EditOutcome.NOTHING;
+                }
+                if (duplicate != null) {
+                    // Somebody else's document stands in the way, and it is none that the filter finds.
+                    throw duplicate;
+                }
+                present.close();
+                InsertOutcome inserted = new Inserter(parts, transactions)
+                        .insert(namespace, List.of(upsert.get().get()), true, recorded, operation);
+                if (inserted.errors().isEmpty()) {
+                    return new EditOutcome(inserted.last().orElseThrow());
+                }
+                CommandException error = inserted.errors().getFirst().error();
+                if (error.code() != DUPLICATE_KEY) {
+                    throw error;
+                }
+                duplicate = error;
+                continue;
+            }
+            duplicate = null;
+            Row row = found.get();
+            Map<RecordId, RawDocument> seen = Map.of(row.id(), row.document());
+            EditGroup.Result result = group(namespace, selection, edit, false, seen, recorded, present, operation);
+            if (result.blocked()) {
+                recorded.session().await(watch);
+            } else if (result.matched() == 1) {
+                return new EditOutcome(1, result.modified(), Optional.empty(), result.before(), result.after());
+            }
+        }
+    }
+
+    /**
+     * Runs the first statements of a batch together, where they edit the documents of {@code _id}s.
+     *
+     * @param recorded by their places among these
+     * @return what became of them; fewer than were given where the next needs a turn of its own, which may be the first
+     */
+    public List<EditOutcome> together(
+            Namespace namespace, List<One> statements, StatementRecorder recorded, Operation operation) {
+        ReservedCollections.checkWritable(namespace);
+        try (PresentView present = recorded.session().present(parts.views())) {
+            return new EditBatch(parts, namespace, recorded, present, operation).run(statements);
+        }
+    }
+
+    private Optional<Row> first(Namespace namespace, Selection selection, View view, Operation operation) {
+        Optional<CollectionEntry> collection = view.find(namespace);
+        parts.checkWrite(operation, namespace, collection);
+        collection.ifPresent(CollectionEntry::checkIsCollection);
+        return collection.flatMap(entry -> selection.first(view, entry));
+    }
+
+    /** Edits all documents the selection finds, each once. No range of the collection changes hands meanwhile. */
+    public EditOutcome many(Namespace namespace, Selection selection, Edit edit, Operation operation) {
+        return many(namespace, selection, edit, Optional.empty(), operation);
+    }
+
+    /** The same, held to these documents. */
+    public EditOutcome many(
+            Namespace namespace, Selection selection, Edit edit, Optional<WriteScope> within, Operation operation) {
+        ReservedCollections.checkWritable(namespace);
+        Optional<Transaction> transaction = transactions.of(operation);
+        if (transaction.isPresent()) {
+            return new TransactionWriter(parts, transaction.get(), operation).many(namespace, selection, edit, within);
+        }
+        CatalogWatch watch = parts.views().watch(operation, () -> parts.guard().waits(operation, namespace));
+        while (true) {
+            operation.checkAlive();
+            watch.note();
+            Term term = parts.terms().current();
+            try (LockSet standing = term.locks().begin()) {
+                Optional<CollectionEntry> known = parts.views().catalog().find(namespace);
+                if (known.isEmpty()) {
+                    parts.checkWrite(operation, namespace, known);
+                    return EditOutcome.NOTHING;
+                }
+                standing.manyDocuments(known.get().ident(), term.nextMany());
+                try (View view = parts.views().open()) {
+                    Optional<CollectionEntry> collection = view.find(namespace);
+                    parts.checkWrite(operation, namespace, collection);
+                    collection.ifPresent(CollectionEntry::checkIsCollection);
+                    if (collection.isPresent()
+                            && collection.get().ident() == known.get().ident()
+                            && !isBlocked(collection.get())) {
+                        return all(view, collection.get(), selection, edit, within, operation);
+                    }
+                }
+            }
+            if (isBlocked(namespace)) {
+                watch.await();
+            }
+        }
+    }
+
+    private boolean isBlocked(Namespace namespace) {
+        return parts.views().catalog().find(namespace).filter(Editor::isBlocked).isPresent();
+    }
+
+    private static boolean isBlocked(CollectionEntry collection) {
+        return collection
+                .ownership()
+                .filter(ownership -> !ownership.blocked().isEmpty())
+                .isPresent();
+    }
+
+    private EditOutcome all(
+            View view,
+            CollectionEntry collection,
+            Selection selection,
+            Edit edit,
+            Optional<WriteScope> within,
+            Operation operation) {
+        long matched = 0;
+        long modified = 0;
+        try (Execution execution = selection.open(view, collection)) {
+            Map<RecordId, RawDocument> group = new TreeMap<>();
+            Row row = execution.next();
+            while (row != null) {
+                long bytes = 0;
+                while (row != null
+                        && bytes < WriteLimits.PROPOSAL_BYTES
+                        && group.size() < WriteLimits.PROPOSAL_DOCUMENTS) {
+                    if (within.isEmpty() || isWithin(within.get(), collection, row.document())) {
+                        group.put(row.id(), row.document());
+                        bytes += row.document().size();
+                    }
+                    row = execution.next();
+                }
+                while (!group.isEmpty()) {
+                    EditGroup.Result result = unblocked(collection.namespace(), selection, edit, group, operation);
+                    matched += result.matched();
+                    modified += result.modified();
+                }
+            }
+        }
+        return new EditOutcome(matched, modified, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    private static boolean isWithin(WriteScope within, CollectionEntry collection, RawDocument document) {
+        return within.contains(DocumentOwnership.shardKey(collection, document), document);
+    }
+
+    /** A group that must begin again does so when the catalog has changed. */
+    private EditGroup.Result unblocked(
+            Namespace namespace,
+            Selection selection,
+            Edit edit,
+            Map<RecordId, RawDocument> group,
+            Operation operation) {
+        CatalogWatch watch = parts.views().watch(operation, () -> parts.guard().waits(operation, namespace));
+        while (true) {
+            operation.checkAlive();
+            watch.note();
+            try (PresentView present = new PresentView(parts.views())) {
+                EditGroup.Result result =
+                        group(namespace, selection, edit, true, group, StatementRecorder.NOT, present, operation);
+                if (!result.blocked()) {
+                    return result;
+                }
+            }
+            watch.await();
+        }
+    }
+
+    private EditGroup.Result group(
+            Namespace namespace,
+            Selection selection,
+            Edit edit,
+            boolean many,
+            Map<RecordId, RawDocument> seen,
+            StatementRecorder recorded,
+            PresentView present,
+            Operation operation) {
+        Term term = parts.terms().current();
+        LockSet locks = term.locks().begin().collection(namespace, false, operation);
+        Optional<CollectionEntry> collection = parts.views().catalog().find(namespace);
+        if (collection.isEmpty()) {
+            if (many) {
+                seen.clear();
+            }
+            locks.close();
+            return new EditGroup.Result(0, 0, false, Optional.empty(), Optional.empty());
+        }
+        return new EditGroup(parts, term, locks, collection.get(), selection, edit, many, recorded, present, operation)
+                .run(seen);
+    }
+}

@@ -1,0 +1,296 @@
+package io.ostraka.node.crud;
+
+import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.lock.IndexKey;
+import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.session.StatementRecorder;
+import io.ostraka.node.transaction.Transaction;
+import io.ostraka.node.transaction.TransactionWriter;
+import io.ostraka.node.transaction.Transactions;
+import io.ostraka.node.view.CatalogWatch;
+import io.ostraka.node.view.PresentView;
+import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.DocumentKeys;
+import io.ostraka.node.write.DocumentOwnership;
+import io.ostraka.node.write.EditOutcome;
+import io.ostraka.node.write.InsertOutcome;
+import io.ostraka.node.write.ReservedCollections;
+import io.ostraka.node.write.Term;
+import io.ostraka.node.write.UniqueCheck;
+import io.ostraka.node.write.WriteError;
+import io.ostraka.node.write.WriteLimits;
+import io.ostraka.node.write.WriteParts;
+import io.ostraka.query.output.OutCollection;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Inserts documents. Documents go into the log together, about a megabyte at a time. Safe for many threads. */
+public final class Inserter {
+
+    private record Ready(int index, RawDocument document, List<DocumentKeys> keys, Optional<byte[]> shardKey) {}
+
+    private final WriteParts parts;
+    private final Transactions transactions;
+
+    public Inserter(WriteParts parts, Transactions transactions) {
+        this.transactions = transactions;
+        this.parts = parts;
+    }
+
+    public InsertOutcome insert(
+            Namespace namespace, List<RawDocument> documents, boolean ordered, Operation operation) {
+        return insert(namespace, documents, ordered, StatementRecorder.NOT, operation);
+    }
+
+    /** The same as a retryable write; the places of its statements are those of the documents. */
+    public InsertOutcome insert(
+            Namespace namespace,
+            List<RawDocument> documents,
+            boolean ordered,
+            StatementRecorder recorded,
+            Operation operation) {
+        Optional<Transaction> transaction = transactions.of(operation);
+        if (transaction.isPresent()) {
+            return new TransactionWriter(parts, transaction.get(), operation).insert(namespace, documents);
+        }
+        ReservedCollections.checkWritable(namespace);
+        Run run = new Run(namespace, documents, ordered, recorded, operation);
+        run.all();
+        return new InsertOutcome(run.inserted, run.last, List.copyOf(run.errors));
+    }
+
+    /** One insert command. One thread. */
+    private final class Run {
+        private final Namespace namespace;
+        private final List<RawDocument> documents;
+        private final boolean ordered;
+        private final StatementRecorder recorded;
+        private final Operation operation;
+        private final CatalogWatch watch;
+        private final List<WriteError> errors = new ArrayList<>();
+        private int inserted;
+        private Optional<RawDocument> last = Optional.empty();
+        private int next;
+        private long bytes; // of the group's documents that are inserted
+        private boolean stopped;
+
+        Run(
+                Namespace namespace,
+                List<RawDocument> documents,
+                boolean ordered,
+                StatementRecorder recorded,
+                Operation operation) {
+            this.namespace = namespace;
+            this.documents = documents;
+            this.ordered = ordered;
+            this.recorded = recorded;
+            this.operation = operation;
+            this.watch = parts.views().watch(operation, () -> parts.guard().waits(operation, namespace));
+        }
+
+        void all() {
+            while (next < documents.size() && !stopped) {
+                operation.checkAlive();
+                try {
+                    step();
+                } catch (CommandException stale) {
+                    if (stale.code().kind() != ErrorCode.Kind.ROUTING || inserted == 0 && errors.isEmpty()) {
+                        throw stale;
+                    }
+                    // Some are in already: the router must send the rest again, and only the rest.
+                    int last = ordered ? next : documents.size() - 1;
+                    for (int index = next; index <= last; index++) {
+                        errors.add(new WriteError(index, stale));
+                    }
+                    stopped = true;
+                }
+            }
+            errors.sort(Comparator.comparing(WriteError::index));
+        }
+
+        private void step() {
+            parts.proposer().checkDisk();
+            watch.note();
+            Term term = parts.terms().current();
+            boolean alone = isCapped(parts.views().catalog().find(namespace));
+            LockSet locks = term.locks().begin().collection(namespace, alone, operation);
+            boolean handedOn = false;
+            try {
+                Optional<CollectionEntry> collection = parts.views().catalog().find(namespace);
+                if (isCapped(collection) && !alone) {
+                    return; // made, or converted, while this waited: once more
+                }
+                parts.checkWrite(operation, namespace, collection);
+                collection.ifPresent(CollectionEntry::checkIsCollection);
+                handedOn = true;
+                if (collection.isEmpty()) {
+                    locks.close();
+                    checkMayMake(namespace);
+                    parts.guard().checkImplicitCreate(operation, namespace);
+                    new CollectionWriter(parts).createImplicitly(namespace, operation);
+                } else if (!group(term, locks, collection.get())) {
+                    recorded.session().await(watch);
+                }
+            } finally {
+                if (!handedOn) {
+                    locks.close();
+                }
+            }
+        }
+
+        /** What an {@code $out} fills it has made itself; it is gone when the primary has changed meanwhile. */
+        private static void checkMayMake(Namespace namespace) {
+            if (OutCollection.isOne(namespace)) {
+                throw NAMESPACE_NOT_FOUND.because(
+                        "The temporary $out collection %s was dropped after a failover. Run the pipeline again.",
+                        namespace);
+            }
+        }
+
+        /** Documents of a capped collection are inserted one after the other, so that their order is that of their ids. */
+        private static boolean isCapped(Optional<CollectionEntry> collection) {
+            return collection.isPresent() && collection.get().capped().isPresent();
+        }
+
+        /** Inserts the next group; false if it could not begin because its first document is being handed over. */
+        private boolean group(Term term, LockSet locks, CollectionEntry collection) {
+            boolean proposed = false;
+            try {
+                int from = next;
+                List<Ready> group = prepare(collection);
+                List<RecordId> ids = lock(term, locks, collection, group);
+                ChangeList changes = parts.changes();
+                recorded.session().undo();
+                bytes = 0;
+                int evaluated = 0;
+                int count;
+                boolean moreToEvict;
+                try (PresentView present = recorded.session().present(parts.views());
+                        UniqueCheck unique = UniqueCheck.of(present.get(), collection)) {
+                    CollectionEntry now = unique.collection();
+                    while (evaluated < group.size()) {
+                        Ready ready = group.get(evaluated);
+                        DocumentOwnership placement = DocumentOwnership.of(now, collection, ready.shardKey);
+                        if (placement == DocumentOwnership.BLOCKED) {
+                            next = ready.index;
+                            errors.removeIf(error -> error.index() >= ready.index);
+                            stopped = false;
+                            break;
+                        }
+                        if (!insert(changes, unique, now, ids.get(evaluated), ready, placement) && ordered) {
+                            next = documents.size();
+                            errors.removeIf(error -> error.index() > ready.index);
+                            stopped = true;
+                            break;
+                        }
+                        evaluated++;
+                    }
+                    count = changes.records();
+                    moreToEvict = count > 0 && parts.capped().evict(present.get(), now, count, bytes, changes);
+                }
+                recorded.session().addTo(changes, collection.uuid(), locks);
+                proposed = true;
+                parts.proposer().propose(locks, changes, operation);
+                inserted += count;
+                if (moreToEvict) {
+                    parts.capped().trim(collection, operation);
+                }
+                return next > from || stopped;
+            } finally {
+                if (!proposed) {
+                    locks.close();
+                }
+            }
+        }
+
+        private boolean insert(
+                ChangeList changes,
+                UniqueCheck unique,
+                CollectionEntry collection,
+                RecordId id,
+                Ready ready,
+                DocumentOwnership placement) {
+            try {
+                if (placement == DocumentOwnership.UNOWNED) {
+                    throw parts.guard().unowned(operation, collection);
+                }
+                unique.take(id, ready.keys, List.of());
+                // Building the recorded reply can fail, so it precedes the change.
+                recorded.did(ready.index, new EditOutcome(ready.document));
+                recorded.under(ready.index, changes);
+                changes.insert(collection, id, ready.document, ready.keys, true);
+                bytes += ready.document.size();
+
+                ready.shardKey.ifPresent(key -> parts.guard().wrote(collection, key, ready.document.size()));
+                last = Optional.of(ready.document);
+                return true;
+            } catch (CommandException refused) {
+                errors.add(new WriteError(ready.index, refused));
+                return false;
+            }
+        }
+
+        /** Makes the next documents ready, up to the size of a proposal; an ordered insert stops at the first that cannot be. */
+        private List<Ready> prepare(CollectionEntry collection) {
+            List<Ready> group = new ArrayList<>();
+            long bytes = 0;
+            while (next < documents.size()
+                    && bytes < WriteLimits.PROPOSAL_BYTES
+                    && group.size() < WriteLimits.PROPOSAL_DOCUMENTS) {
+                int index = next++;
+                try {
+                    RawDocument document = parts.prepare(collection, documents.get(index));
+                    checkFits(collection, document);
+                    parts.validators().check(collection, document);
+                    group.add(new Ready(
+                            index,
+                            document,
+                            parts.indexer().keys(collection, document),
+                            DocumentOwnership.shardKey(collection, document)));
+                    bytes += document.size();
+                } catch (CommandException refused) {
+                    errors.add(new WriteError(index, refused));
+                    if (ordered) {
+                        stopped = true;
+                        next = documents.size();
+                    }
+                }
+            }
+            return group;
+        }
+
+        private static void checkFits(CollectionEntry collection, RawDocument document) {
+            if (collection.capped().isPresent()
+                    && document.size() > collection.capped().get().bytes()) {
+                throw BAD_VALUE.because(
+                        "object to insert exceeds cappedMaxSize: its %d bytes are more than the %d that %s may have",
+                        document.size(), collection.capped().get().bytes(), collection.namespace());
+            }
+        }
+
+        private List<RecordId> lock(Term term, LockSet locks, CollectionEntry collection, List<Ready> group) {
+            List<RecordId> ids = new ArrayList<>();
+            List<IndexKey> keys = new ArrayList<>();
+            for (Ready ready : group) {
+                RecordId id = term.nextRecord(collection);
+                locks.document(collection.ident(), id, ready.shardKey, operation);
+                ids.add(id);
+                keys.addAll(UniqueCheck.toLock(ready.keys));
+            }
+            locks.keys(keys, operation);
+            return ids;
+        }
+    }
+}

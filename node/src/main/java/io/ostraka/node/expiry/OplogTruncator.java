@@ -1,0 +1,146 @@
+package io.ostraka.node.expiry;
+
+import io.ostraka.core.check.Check;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.node.change.OplogRow;
+import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.view.OplogReader;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.WriteParts;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the oplog within its bound: the leader proposes that the oldest rows go. Never those that somebody still has to
+ * follow. One thread, from opening to closing.
+ */
+public final class OplogTruncator implements Runnable {
+    /**
+     * Bounds of the oplog.
+     *
+     * @param bytes what is kept at least, once there is so much
+     * @param everyBytes how much is written between two looks at it
+     * @param retentionMillis how long everything is kept, however much it is
+     */
+    public record Limits(long bytes, long everyBytes, long retentionMillis) {
+        public static final Limits DEFAULT = new Limits(512L << 20, 64L << 20, 0);
+
+        /** A thousand years. */
+        public static final int RETENTION_HOURS_MAX = 8_766_000;
+
+        private static final int MEGABYTE = 20;
+
+        /** Looked at as often as is good for so much. */
+        public static Limits of(long bytes, long retentionMillis) {
+            return new Limits(bytes, Math.min(DEFAULT.everyBytes, bytes / 8), retentionMillis);
+        }
+
+        /** As {@code --oplogSize} says. */
+        public static Limits ofMegabytes(int megabytes) {
+            return of((long) megabytes << MEGABYTE, 0);
+        }
+
+        /** The same, kept for at least so long. */
+        public Limits retaining(double hours) {
+            return new Limits(bytes, everyBytes, Math.round(hours * 3_600_000));
+        }
+
+        public int megabytes() {
+            return (int) (bytes >> MEGABYTE);
+        }
+
+        public Limits {
+            Check.that(everyBytes > 0 && bytes >= everyBytes, "more is kept than is written between two looks");
+        }
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger(OplogTruncator.class);
+
+    private final WriteParts parts;
+    private final Supplier<Limits> limits;
+    private final LongSupplier neededFrom;
+    private final Operation operation;
+
+    /**
+     * @param limits asked at each look
+     * @param neededFrom the cluster time from which rows are still needed; -1, the greatest of all, for none
+     * @param operation killed when the member closes
+     */
+    public OplogTruncator(WriteParts parts, Supplier<Limits> limits, LongSupplier neededFrom, Operation operation) {
+        this.parts = parts;
+        this.limits = limits;
+        this.neededFrom = neededFrom;
+        this.operation = operation;
+    }
+
+    @Override
+    public void run() {
+        long next = limits.get().everyBytes();
+        try {
+            while (true) {
+                operation.await(parts.views().progress().oplogReaches(next));
+                next += limits.get().everyBytes();
+                try {
+                    trim();
+                } catch (CommandException e) {
+                    operation.checkAlive();
+                    LogEvent.log(
+                            LOG.atWarn(),
+                            20_000_015,
+                            "Truncating the oplog failed and will be retried: {reason}",
+                            e.getMessage());
+                }
+            }
+        } catch (CommandException over) {
+            LOG.debug("the oplog is trimmed no more: {}", over.getMessage());
+        }
+    }
+
+    /** Proposes what is too much, if it is. */
+    private void trim() {
+        Limits bounds = limits.get();
+        long needed = neededFrom.getAsLong();
+        if (bounds.retentionMillis() > 0) {
+            long young = HybridClock.ofWall(parts.clock().wallMillis() - bounds.retentionMillis());
+            needed = Long.compareUnsigned(young, needed) < 0 ? young : needed;
+        }
+        long upTo = 0;
+        long bytes = 0;
+        long proposals = 0;
+        try (View view = parts.views().open();
+                OplogReader reader = new OplogReader(view, 0, 0)) {
+            long excess = view.oplogTotals().bytes() - bounds.bytes();
+            if (excess <= 0) {
+                return;
+            }
+            // Whole proposals go: the one that is read when there is enough is the first to stay.
+            for (Optional<OplogRow> row = reader.next(); row.isPresent(); row = reader.next()) {
+                operation.checkAlive();
+                if (row.get().number() == 0) {
+                    upTo = row.get().time();
+                    if (bytes >= excess || Long.compareUnsigned(upTo, needed) >= 0) {
+                        break;
+                    }
+                    proposals++;
+                }
+                bytes += reader.bytes();
+            }
+        }
+        if (proposals == 0) {
+            return;
+        }
+        upTo = Long.compareUnsigned(upTo, needed) < 0 ? upTo : needed;
+        LockSet locks = parts.terms().current().locks().begin();
+        ChangeList changes = parts.changes();
+        changes.truncateOplog(upTo, proposals, bytes);
+        parts.proposer().propose(locks, changes, operation);
+        LogEvent.log(LOG.atInfo(), 20_000_014, "Truncated the oplog by {bytes} bytes", bytes);
+    }
+}

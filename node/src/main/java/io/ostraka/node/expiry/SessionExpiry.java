@@ -1,0 +1,109 @@
+package io.ostraka.node.expiry;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.session.SessionWriter;
+import io.ostraka.node.transaction.PreparedWriter;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.ReservedCollections;
+import io.ostraka.node.write.SessionRecord;
+import io.ostraka.node.write.WriteLimits;
+import io.ostraka.node.write.WriteParts;
+import io.ostraka.storage.Rows;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Forgets the records of sessions that have written nothing for long, as no driver sends a write again after that, and of
+ * transactions that were decided as long ago. One thread, from opening to closing; works while this member leads.
+ */
+public final class SessionExpiry implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionExpiry.class);
+
+    /**
+     * How long records stay.
+     *
+     * @param kept after the last write, at least
+     * @param pause between two looks at them
+     */
+    public record Limits(Duration kept, Duration pause) {
+        public static final Limits DEFAULT = new Limits(Duration.ofMinutes(30), Duration.ofMinutes(5));
+    }
+
+    private final WriteParts parts;
+    private final Limits limits;
+    private final Operation operation;
+
+    /** @param operation killed when the member closes */
+    public SessionExpiry(WriteParts parts, Limits limits, Operation operation) {
+        this.parts = parts;
+        this.limits = limits;
+        this.operation = operation;
+    }
+
+    @Override
+    public void run() {
+        while (true) {
+            try {
+                operation.sleep(Duration.ofNanos(limits.pause().toNanos()));
+            } catch (CommandException over) {
+                LOG.debug("session records are looked at no more: {}", over.getMessage());
+                return;
+            }
+            try {
+                int unused = expire();
+                int forgotten = forgetDecisions();
+                LOG.debug("{} decisions of transactions were forgotten", forgotten);
+            } catch (CommandException notNow) {
+                LOG.debug("session records are kept for now: {}", notNow.getMessage());
+            }
+        }
+    }
+
+    /** Forgets what became of prepared transactions, when no snapshot of before can be there any more. */
+    public int forgetDecisions() {
+        long before = parts.clock().wallMillis() - limits.kept().toMillis();
+        PreparedWriter writer = new PreparedWriter(parts);
+        int forgotten = 0;
+        while (true) {
+            int now = writer.forgetDecisions(before, operation);
+            if (now == 0) {
+                return forgotten;
+            }
+            forgotten += now;
+        }
+    }
+
+    /** Forgets those that are old, and answers how many they were. */
+    public int expire() {
+        long before = parts.clock().wallMillis() - limits.kept().toMillis();
+        List<RawDocument> old = new ArrayList<>();
+        try (View view = parts.views().open()) {
+            Optional<CollectionEntry> collection = view.find(ReservedCollections.TRANSACTIONS);
+            if (collection.isEmpty()) {
+                return 0;
+            }
+            try (Rows rows = view.records(collection.get())) {
+                for (boolean on = rows.first(); on; on = rows.next()) {
+                    SessionRecord record = SessionRecord.of(RawDocument.of(rows.value()));
+                    if (record.wallMillis() < before) {
+                        old.add(record.lsid());
+                    }
+                }
+            }
+        }
+        SessionWriter writer = new SessionWriter(parts);
+        int forgotten = 0;
+        for (int from = 0; from < old.size(); from += WriteLimits.BACKGROUND_DOCUMENTS) {
+            int to = Math.min(old.size(), from + WriteLimits.BACKGROUND_DOCUMENTS);
+            forgotten += writer.forget(old.subList(from, to), before, operation);
+        }
+        return forgotten;
+    }
+}

@@ -1,0 +1,458 @@
+package io.ostraka.node.index;
+
+import static io.ostraka.core.error.ErrorCode.CANNOT_DROP_SHARD_KEY_INDEX;
+import static io.ostraka.core.error.ErrorCode.INDEX_BUILD_ABORTED;
+import static io.ostraka.core.error.ErrorCode.INDEX_KEY_SPECS_CONFLICT;
+import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
+import static io.ostraka.core.error.ErrorCode.INDEX_OPTIONS_CONFLICT;
+import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.OperationStats;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.Ownership;
+import io.ostraka.node.catalog.CatalogChange;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.lock.IndexKey;
+import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.view.StoredFormat;
+import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.DocumentKeys;
+import io.ostraka.node.write.DocumentOwnership;
+import io.ostraka.node.write.Term;
+import io.ostraka.node.write.UniqueCheck;
+import io.ostraka.node.write.WriteLimits;
+import io.ostraka.node.write.WriteParts;
+import io.ostraka.query.index.AccessMethod;
+import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.Rows;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+
+/**
+ * Builds and drops indexes. A build takes the collection for itself only at its two ends; in between writers maintain
+ * what is being built, and it walks the records in small groups. Safe for many threads.
+ */
+public final class IndexWriter {
+    /** What {@code createIndexes} answers. */
+    public record Created(int before, int after, boolean createdCollection) {}
+
+    private static final String SCAN = "Index Build: scanning collection";
+
+    private final WriteParts parts;
+
+    public IndexWriter(WriteParts parts) {
+        this.parts = parts;
+    }
+
+    /** What a creation has begun: indexes it builds, and those it wants that somebody else is building, by their idents. */
+    private record Begun(List<Integer> own, List<Integer> others) {}
+
+    /**
+     * Makes indexes and waits until they are ready. Those that are there already are left as they are; one that somebody
+     * else is building is waited for, and made after all if that was given up.
+     *
+     * @throws io.ostraka.core.error.CommandException 85 or 86 for a name or a key that means another index, 11000 where a unique key is held twice: then none of the new ones stays
+     */
+    public Created create(Namespace namespace, List<IndexDefinition> definitions, Operation operation) {
+
+        boolean createdCollection = false;
+        if (parts.views().catalog().find(namespace).isEmpty()) {
+            parts.guard().checkImplicitCreate(operation, namespace);
+            createdCollection = new CollectionWriter(parts).createImplicitly(namespace, operation);
+        }
+        int before = parts.views().catalog().get(namespace).indexes().size();
+        Begun begun;
+        do {
+            begun = begin(namespace, definitions, operation);
+            buildAll(namespace, begun.own(), operation);
+        } while (!areReady(namespace, begun.others(), operation));
+        return new Created(
+                before, parts.views().catalog().get(namespace).indexes().size(), createdCollection);
+    }
+
+    private void buildAll(Namespace namespace, List<Integer> building, Operation operation) {
+        Term term = parts.terms().current();
+        try {
+            if (!building.isEmpty()) {
+                parts.proposer().checkDisk();
+            }
+            for (int ident : building) {
+                build(namespace, ident, operation);
+            }
+            finish(namespace, building, operation);
+        } catch (RuntimeException | OutOfMemoryError failed) {
+            abandon(namespace, building, term, failed);
+            throw failed;
+        }
+    }
+
+    /** Waits for the end of builds. @return false if one of them was given up */
+    private boolean areReady(Namespace namespace, List<Integer> building, Operation operation) {
+        while (true) {
+            long seen = parts.views().progress().catalogChanges();
+            CollectionEntry entry = present(parts.views().catalog().find(namespace), namespace);
+            List<IndexEntry> left = entry.indexes().stream()
+                    .filter(index -> building.contains(index.ident()))
+                    .toList();
+            if (left.size() < building.size()) {
+                return false;
+            }
+            if (left.stream().allMatch(IndexEntry::isReady)) {
+                return true;
+            }
+            Void unused = operation.await(parts.views().progress().catalogChangeAfter(seen));
+        }
+    }
+
+    private Begun begin(Namespace namespace, List<IndexDefinition> definitions, Operation operation) {
+        List<Integer> building = new ArrayList<>();
+        List<Integer> others = new ArrayList<>();
+        boolean unused = new CollectionWriter(parts).change(namespace, operation, (term, existing, changes) -> {
+            parts.checkDdl(operation, namespace, existing);
+            CollectionEntry entry = present(existing, namespace);
+            boolean empty;
+            try (View view = parts.views().open()) {
+                empty = view.totals(entry).documents() == 0;
+            }
+            for (IndexDefinition definition : definitions) {
+                if (isThere(entry, definition)) {
+                    entry.indexes().stream()
+                            .filter(index -> !index.isReady()
+                                    && index.name().equals(definition.name())
+                                    && !building.contains(index.ident()))
+                            .forEach(index -> others.add(index.ident()));
+                    continue;
+                }
+                IndexEntry.State state = empty ? IndexEntry.State.READY : IndexEntry.State.BUILDING;
+                IndexEntry index = new IndexEntry(
+                        term.nextIdent(), StoredFormat.assignHash(parts.views(), entry, definition), state, 0);
+                changes.catalog(new CatalogChange.PutIndex(entry.ident(), index));
+                changes.command(
+                        namespace,
+                        Optional.of(entry.uuid()),
+                        new BsonDocument("createIndexes", new BsonString(namespace.collection()))
+                                .append("spec", definition.toDocument().toBson()));
+                entry = entry.withIndex(index);
+                if (!empty) {
+                    building.add(index.ident());
+                }
+            }
+            return true;
+        });
+        return new Begun(building, others);
+    }
+
+    static CollectionEntry present(Optional<CollectionEntry> existing, Namespace namespace) {
+        CollectionEntry entry = existing.orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns not found: %s", namespace));
+        entry.checkIsCollection();
+        return entry;
+    }
+
+    /** Adds an index of a collection without documents. */
+    public static void addReady(
+            Views views, Term term, CollectionEntry collection, IndexDefinition definition, ChangeList changes) {
+        IndexEntry index = new IndexEntry(
+                term.nextIdent(), StoredFormat.assignHash(views, collection, definition), IndexEntry.State.READY, 0);
+        changes.catalog(new CatalogChange.PutIndex(collection.ident(), index));
+        changes.command(
+                collection.namespace(),
+                Optional.of(collection.uuid()),
+                new BsonDocument(
+                                "createIndexes",
+                                new BsonString(collection.namespace().collection()))
+                        .append("spec", definition.toDocument().toBson()));
+    }
+
+    public static boolean isThere(CollectionEntry entry, IndexDefinition wanted) {
+        if (entry.index(wanted.name())
+                .filter(index -> index.definition().isSameIndex(wanted))
+                .isPresent()) {
+            return true;
+        }
+        for (IndexEntry index : entry.indexes()) {
+            IndexDefinition had = index.definition();
+            if (had.name().equals(wanted.name())) {
+                if (had.isSameIndex(wanted)) {
+                    return true;
+                }
+                throw INDEX_KEY_SPECS_CONFLICT.because(
+                        "An existing index has the same name as the requested index. When index names are not specified,"
+                                + " they are auto generated and can cause conflicts. Please refer to our documentation."
+                                + " Requested index: %s, existing index: %s",
+                        wanted.toDocument(), had.toDocument());
+            }
+            if (had.isSameIndex(wanted)) {
+                if (had.isId()) {
+                    return true;
+                }
+                throw INDEX_OPTIONS_CONFLICT.because("Index already exists with a different name: %s", had.name());
+            }
+            if (had.method() instanceof AccessMethod.Text && wanted.method() instanceof AccessMethod.Text) {
+                throw INDEX_OPTIONS_CONFLICT.because(
+                        "only one text index per collection allowed, found existing text index \"%s\"", had.name());
+            }
+        }
+        return false;
+    }
+
+    /** Goes on with the builds an earlier leader, or an earlier run, has left. */
+    public void resume(Operation operation) {
+        new IndexRebuilder(parts, this).rebuildAll(operation);
+        Term term = parts.terms().current();
+        for (CollectionEntry entry : parts.views().catalog().all()) {
+            for (IndexEntry index : entry.indexes()) {
+                if (!index.isReady() && index.hasCurrentKeys()) {
+                    try {
+                        build(entry.namespace(), index.ident(), operation);
+                        finish(entry.namespace(), List.of(index.ident()), operation);
+                    } catch (io.ostraka.core.error.CommandException | OutOfMemoryError failed) {
+                        abandon(entry.namespace(), List.of(index.ident()), term, failed);
+                    }
+                }
+            }
+        }
+    }
+
+    void build(Namespace namespace, int ident, Operation operation) {
+        RecordId after = null;
+        boolean more = true;
+        long done = 0;
+        while (more) {
+            operation.checkAlive();
+            LockSet locks = parts.terms().current().locks().begin().collection(namespace, false, operation);
+            boolean proposed = false;
+            try {
+                CollectionEntry entry = parts.views().catalog().get(namespace);
+                IndexEntry index = find(entry, ident);
+                tell(entry, done, operation);
+                TreeMap<RecordId, RawDocument> page = page(entry, after);
+                done += page.size();
+                more = !page.isEmpty();
+                ChangeList changes = parts.changes();
+                if (more) {
+                    after = page.lastKey();
+                    addKeys(locks, entry, index, page, changes, operation);
+                }
+                proposed = true;
+                parts.proposer().propose(locks, changes, operation);
+            } finally {
+                if (!proposed) {
+                    locks.close();
+                }
+            }
+        }
+    }
+
+    /** Documents come and go meanwhile, so what is done is never shown as more than all. */
+    private void tell(CollectionEntry entry, long done, Operation operation) {
+        try (View view = parts.views().open()) {
+            long total = view.totals(entry).documents();
+            operation.examined().works(new OperationStats.Work(SCAN, Math.min(done, total), total));
+        }
+    }
+
+    static IndexEntry find(CollectionEntry entry, int ident) {
+        return entry.indexes().stream()
+                .filter(index -> index.ident() == ident)
+                .findFirst()
+                .orElseThrow(() -> INDEX_BUILD_ABORTED.because(
+                        "the index build on %s was aborted: the index was dropped", entry.namespace()));
+    }
+
+    private TreeMap<RecordId, RawDocument> page(CollectionEntry entry, RecordId after) {
+        TreeMap<RecordId, RawDocument> page = new TreeMap<>();
+        try (View view = parts.views().open();
+                Rows rows = view.records(entry)) {
+            boolean on = after == null ? rows.first() : rows.seek(new RecordStore(entry.ident()).key(after));
+            long bytes = 0;
+            while (on && page.size() < WriteLimits.BACKGROUND_DOCUMENTS && bytes < WriteLimits.PROPOSAL_BYTES) {
+                RecordId id = RecordStore.recordId(rows.key());
+                if (!id.equals(after)) {
+                    page.put(id, RawDocument.of(rows.value()));
+                    bytes += page.get(id).size();
+                }
+                on = rows.next();
+            }
+        }
+        return page;
+    }
+
+    private void addKeys(
+            LockSet locks,
+            CollectionEntry entry,
+            IndexEntry index,
+            Map<RecordId, RawDocument> page,
+            ChangeList changes,
+            Operation operation) {
+        page.forEach(
+                (id, seen) -> locks.document(entry.ident(), id, DocumentOwnership.shardKey(entry, seen), operation));
+        Map<RecordId, DocumentKeys> keys = new TreeMap<>();
+        Map<RecordId, Boolean> owned = new TreeMap<>();
+        List<IndexKey> unique = new ArrayList<>();
+        try (View view = parts.views().open()) {
+            for (RecordId id : page.keySet()) {
+                view.document(entry, id).ifPresent(document -> {
+                    DocumentKeys found = parts.indexer().keys(index, document);
+                    keys.put(id, found);
+                    owned.put(id, View.owns(entry, document));
+                    unique.addAll(UniqueCheck.toLock(List.of(found)));
+                });
+            }
+        }
+        locks.keys(unique, operation);
+        try (View view = parts.views().open();
+                UniqueCheck check = new UniqueCheck(view, entry)) {
+            keys.forEach((id, found) -> {
+                if (owned.get(id) && index.isUnique() && index.hasCurrentKeys()) {
+                    check.take(id, List.of(found), List.of());
+                }
+                changes.index(entry, id, found);
+            });
+        }
+    }
+
+    private void finish(Namespace namespace, List<Integer> idents, Operation operation) {
+        if (idents.isEmpty()) {
+            return;
+        }
+        boolean unused = new CollectionWriter(parts).change(namespace, operation, (_, existing, changes) -> {
+            CollectionEntry entry = present(existing, namespace);
+            for (int ident : idents) {
+                changes.catalog(new CatalogChange.PutIndex(
+                        entry.ident(), find(entry, ident).with(IndexEntry.State.READY)));
+            }
+            return true;
+        });
+    }
+
+    /**
+     * Takes half-built indexes away, not as a part of the operation: that may be what was killed. Where that cannot be done
+     * now, or the leadership is over, the next leader goes on with them.
+     */
+    private void abandon(Namespace namespace, List<Integer> idents, Term term, Throwable because) {
+        if (idents.isEmpty()) {
+            return;
+        }
+        try {
+            if (parts.terms().current().equals(term)) {
+                Deadline soon = Deadline.in(parts.clock(), WriteLimits.CLEAN_UP_MILLIS);
+                dropIf(
+                        namespace,
+                        index -> idents.contains(index.ident()),
+                        false,
+                        Operation.ofProcess("dropIndexes", namespace.database(), soon));
+            }
+        } catch (RuntimeException e) {
+            because.addSuppressed(e);
+        }
+    }
+
+    /** @param guarded whether the operation's placement must be the present one */
+    private int dropIf(Namespace namespace, Predicate<IndexEntry> which, boolean guarded, Operation operation) {
+        int[] dropped = new int[1];
+        boolean unused = new CollectionWriter(parts).change(namespace, operation, (_, existing, changes) -> {
+            if (guarded) {
+                parts.checkDdl(operation, namespace, existing);
+            }
+            CollectionEntry entry = present(existing, namespace);
+            if (!entry.ownership().filter(owned -> owned.key().hasHashed()).isPresent()) {
+                checkShardKeyKept(entry, index -> !which.test(index));
+            }
+            for (IndexEntry index : entry.indexes()) {
+                if (which.test(index)) {
+                    dropped[0]++;
+                    changes.catalog(new CatalogChange.DropIndex(entry.ident(), index.ident()));
+                    changes.command(
+                            namespace,
+                            Optional.of(entry.uuid()),
+                            new BsonDocument("dropIndexes", new BsonString(namespace.collection()))
+                                    .append("index", new BsonString(index.name()))
+                                    .append(
+                                            "spec",
+                                            index.definition().toDocument().toBson()));
+                }
+            }
+            return true;
+        });
+        return dropped[0];
+    }
+
+    /**
+     * Drops indexes, all of those named or none.
+     *
+     * @return how many there were before
+     * @throws io.ostraka.core.error.CommandException 27 for a name that is no index, 72 for the one on {@code _id}, 370 for the last one that supports the shard key, unless that is hashed
+     */
+    public int drop(Namespace namespace, List<String> names, Operation operation) {
+        CollectionEntry entry = present(parts.views().catalog().find(namespace), namespace);
+        for (String name : names) {
+            IndexEntry index = entry.index(name)
+                    .orElseThrow(() -> INDEX_NOT_FOUND.because("index not found with name [%s]", name));
+            if (index.definition().isId()) {
+                throw INVALID_OPTIONS.because("cannot drop _id index");
+            }
+        }
+        dropIf(namespace, index -> names.contains(index.name()), true, operation);
+        return entry.indexes().size();
+    }
+
+    /**
+     * Drops those of some names that are there, ready or not: asked for again it changes nothing.
+     *
+     * @param uuid of the collection; another one of its name is left as it is
+     * @return how many indexes there were before
+     */
+    public int dropPresent(Namespace namespace, UUID uuid, List<String> names, Operation operation) {
+        Optional<CollectionEntry> entry = parts.views()
+                .catalog()
+                .find(namespace)
+                .filter(found -> found.uuid().equals(uuid));
+        if (entry.stream().flatMap(found -> found.indexes().stream()).anyMatch(index -> names.contains(index.name()))) {
+            dropIf(
+                    namespace,
+                    index -> names.contains(index.name()) && !index.definition().isId(),
+                    false,
+                    operation);
+        }
+        return entry.map(found -> found.indexes().size()).orElse(0);
+    }
+
+    /** Drops all but the one on {@code _id} and those that support the shard key. @return how many there were before */
+    public int dropAll(Namespace namespace, Operation operation) {
+        CollectionEntry entry = present(parts.views().catalog().find(namespace), namespace);
+        dropIf(namespace, index -> !index.definition().isId() && !supports(entry.ownership(), index), true, operation);
+        return entry.indexes().size();
+    }
+
+    private static boolean supports(Optional<Ownership> ownership, IndexEntry index) {
+        return ownership
+                .filter(owned -> index.definition().supports(owned.key()))
+                .isPresent();
+    }
+
+    public static void checkShardKeyKept(CollectionEntry entry, Predicate<IndexEntry> stays) {
+        if (entry.ownership().isPresent()
+                && entry.indexes().stream().anyMatch(index -> supports(entry.ownership(), index))
+                && entry.indexes().stream().filter(stays).noneMatch(index -> supports(entry.ownership(), index))) {
+            throw CANNOT_DROP_SHARD_KEY_INDEX.because(
+                    "Cannot drop the only compatible index for this collection's shard key");
+        }
+    }
+}

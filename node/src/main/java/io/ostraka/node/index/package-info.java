@@ -1,0 +1,4 @@
+/**
+ * Building, rebuilding and dropping indexes.
+ */
+package io.ostraka.node.index;

@@ -1,0 +1,285 @@
+package io.ostraka.node.migration;
+
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.KeyString;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.KeyRange;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.change.DocumentSum;
+import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.view.Lookup;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.DocumentKeys;
+import io.ostraka.node.write.DocumentOwnership;
+import io.ostraka.node.write.Term;
+import io.ostraka.node.write.WriteParts;
+import io.ostraka.storage.KeyLookup;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.bson.BsonValue;
+
+/**
+ * What a recipient and a clean-up write below the command path. Documents on their way in are not owned yet and are not
+ * checked for unique keys. They are found again by their {@code _id} and shard key, which no two documents of a collection share;
+ * documents of two shards may have one {@code _id}, and a move may bring them together. Safe for many threads.
+ */
+public final class MigrationWriter {
+    /** A change of a donor. */
+    public sealed interface Moved {
+        /** The document is there now: written over what came before, or new. */
+        record Put(RawDocument document) implements Moved {}
+
+        /** No document of an {@code _id} is in what is moved, but for those that are put after this. */
+        record Delete(BsonValue id) implements Moved {}
+    }
+
+    /** A document stored in the same proposal, in place of the one with its {@code _id}. */
+    public record Alongside(Namespace namespace, RawDocument document) {}
+
+    /**
+     * Where documents come.
+     *
+     * @param namespace of the collection
+     * @param uuid of the same: another one that has its name by now gets nothing
+     * @param range what is moved: of its keys this shard owns none, and holds no document but those of this move
+     */
+    public record Target(Namespace namespace, UUID uuid, KeyRange range) {}
+
+    private final WriteParts parts;
+
+    public MigrationWriter(WriteParts parts) {
+        this.parts = parts;
+    }
+
+    /**
+     * Applies a donor's documents in order, in one proposal.
+     *
+     * @param changes in the donor's order
+     * @param alongside progress to store with them; nobody else writes to its collections meanwhile
+     * @return by what the unowned documents here have grown, negative where they have become fewer
+     * @throws io.ostraka.core.error.CommandException 26 NamespaceNotFound if the collection is not here any more
+     */
+    public DocumentSum apply(Target target, List<Moved> changes, List<Alongside> alongside, Operation operation) {
+        TreeSet<Namespace> excluded = new TreeSet<>();
+        for (Alongside each : alongside) {
+            if (parts.views().catalog().find(each.namespace()).isEmpty()) {
+                new CollectionWriter(parts).createImplicitly(each.namespace(), operation);
+            }
+            excluded.add(each.namespace());
+        }
+        parts.proposer().checkDisk();
+        Term term = parts.terms().current();
+        LockSet locks = term.locks().begin().collections(List.of(target.namespace()), excluded, operation);
+        boolean proposed = false;
+        try (View view = parts.views().open()) {
+            Incoming incoming = new Incoming(term, view, target);
+            changes.forEach(incoming::take);
+            alongside.forEach(incoming::store);
+            incoming.lock(locks, operation);
+            proposed = true;
+            parts.proposer().propose(locks, incoming.changes, operation);
+            return incoming.grown;
+        } finally {
+            if (!proposed) {
+                locks.close();
+            }
+        }
+    }
+
+    /** One call being evaluated. One thread. */
+    private final class Incoming {
+        private final Term term;
+        private final View view;
+        private final CollectionEntry target;
+        private final KeyRange range;
+        private final ChangeList changes = new ChangeList(parts.clock().wallMillis(), true);
+        /** By {@code _id}, where this call has looked or written. */
+        private final Map<KeyString, List<RecordId>> here = new HashMap<>();
+
+        private final Map<RecordId, Optional<RawDocument>> now = new HashMap<>();
+        private final TreeSet<RecordId> touched = new TreeSet<>();
+        private DocumentSum grown = DocumentSum.NONE;
+
+        Incoming(Term term, View view, Target into) {
+            this.term = term;
+            this.view = view;
+            this.target = view.catalog()
+                    .find(into.namespace())
+                    .filter(found -> found.uuid().equals(into.uuid()))
+                    .orElseThrow(() ->
+                            NAMESPACE_NOT_FOUND.because("'%s' was dropped during the operation", into.namespace()));
+            this.range = into.range();
+        }
+
+        private Optional<RawDocument> present(RecordId id) {
+            return now.computeIfAbsent(id, asked -> view.document(target, asked));
+        }
+
+        void take(Moved moved) {
+            switch (moved) {
+                case Moved.Put(var document) -> put(document);
+                case Moved.Delete(var value) -> {
+                    RawDocument named = new RawBuilder(64).put("_id", value).build();
+                    delete(parts.indexer()
+                            .keys(target.idIndex(), named)
+                            .keys()
+                            .iterator()
+                            .next());
+                }
+            }
+        }
+
+        /** The records of this move's documents of an {@code _id}: hardly ever more than one. */
+        private List<RecordId> find(KeyString id) {
+            List<RecordId> found = new ArrayList<>(1);
+            try (KeyLookup equal = view.lookup(target.idIndex())) {
+                for (boolean on = equal.first(id.bytes()); on; on = equal.next()) {
+                    RecordId record = equal.record();
+                    if (present(record)
+                            .filter(document -> isLeftBehind(target, range, document))
+                            .isPresent()) {
+                        found.add(record);
+                    }
+                }
+            }
+            return found;
+        }
+
+        private void put(RawDocument document) {
+            List<DocumentKeys> keys = parts.indexer().keys(target, document);
+            KeyString id = keys.getFirst().keys().iterator().next();
+            List<RecordId> equal = here.computeIfAbsent(id, this::find);
+            Optional<RecordId> had = equal.stream()
+                    .filter(each -> hasKeyOf(document, present(each).orElseThrow()))
+                    .findFirst();
+            RecordId record = had.orElseGet(() -> term.nextRecord(target));
+            touched.add(record);
+            if (had.isPresent()) {
+                RawDocument before = present(record).orElseThrow();
+                changes.update(target, record, before, document, parts.indexer().keys(target, before), keys, false);
+                grown = grown.minus(DocumentSum.of(before));
+            } else {
+                changes.insert(target, record, document, keys, false);
+                equal.add(record);
+            }
+            grown = grown.plus(DocumentSum.of(document));
+            now.put(record, Optional.of(document));
+        }
+
+        private boolean hasKeyOf(RawDocument document, RawDocument other) {
+            return Arrays.equals(
+                    DocumentOwnership.shardKey(target, document).orElseThrow(),
+                    DocumentOwnership.shardKey(target, other).orElseThrow());
+        }
+
+        private void delete(KeyString id) {
+            List<RecordId> equal = here.computeIfAbsent(id, this::find);
+            for (RecordId record : equal) {
+                RawDocument before = present(record).orElseThrow();
+                touched.add(record);
+                changes.delete(target, record, before, parts.indexer().keys(target, before), false);
+                grown = grown.minus(DocumentSum.of(before));
+                now.put(record, Optional.empty());
+            }
+            equal.clear();
+        }
+
+        private void insert(CollectionEntry collection, RawDocument row) {
+            changes.insert(
+                    collection,
+                    term.nextRecord(collection),
+                    row,
+                    parts.indexer().keys(collection, row),
+                    true);
+        }
+
+        private void storeNew(CollectionEntry collection, RawDocument row) {
+            KeyString id = KeyString.of(row.get("_id"));
+            Optional<Lookup.Found> had = Lookup.byId(view, collection, id);
+            if (had.isPresent()) {
+                RawDocument before = had.get().document();
+                List<DocumentKeys> keys = parts.indexer().keys(collection, row);
+                changes.update(
+                        collection, had.get().id(), before, row, parts.indexer().keys(collection, before), keys, true);
+            } else {
+                insert(collection, row);
+            }
+        }
+
+        void store(Alongside alongside) {
+            storeNew(view.catalog().get(alongside.namespace()), alongside.document());
+        }
+
+        void lock(LockSet locks, Operation operation) {
+            // Nobody writes these but the mover, and one at a time: the locks are there for who drains the range.
+            touched.forEach(id -> locks.document(target.ident(), id, Optional.empty(), operation));
+        }
+    }
+
+    /**
+     * Deletes documents that are in a range and not owned: those a move has left behind, or that came with one that failed.
+     * Documents somebody has locked, that are owned, blocked, or not in the range any more, are left.
+     *
+     * @param seen the collection as it was when they were seen: nothing is deleted from another one that has its name by now
+     * @param ids where they were seen; at most a hundred or so
+     * @return how many were deleted
+     */
+    public int deleteUnowned(CollectionEntry seen, KeyRange range, List<RecordId> ids, Operation operation) {
+        LockSet locks = parts.terms().current().locks().begin().collection(seen.namespace(), false, operation);
+        boolean proposed = false;
+        try {
+            Optional<CollectionEntry> found =
+                    parts.views().catalog().find(seen.namespace()).filter(now -> now.ident() == seen.ident());
+            if (found.isEmpty()) {
+                return 0;
+            }
+            CollectionEntry entry = found.get();
+            List<RecordId> locked = new ArrayList<>();
+            for (RecordId id : new TreeSet<>(ids)) {
+                if (locks.tryDocument(entry.ident(), id, Optional.empty())) {
+                    locked.add(id);
+                }
+            }
+            ChangeList changes = new ChangeList(parts.clock().wallMillis(), true);
+            try (View view = parts.views().open()) {
+                CollectionEntry now = view.catalog().byIdent(entry.ident()).orElseThrow();
+                for (RecordId id : locked) {
+                    view.document(now, id)
+                            .filter(document -> isLeftBehind(now, range, document))
+                            .ifPresent(document -> changes.delete(
+                                    now, id, document, parts.indexer().keys(now, document), false));
+                }
+            }
+            int count = changes.records();
+            proposed = true;
+            parts.proposer().propose(locks, changes, operation);
+            return count;
+        } finally {
+            if (!proposed) {
+                locks.close();
+            }
+        }
+    }
+
+    private static boolean isLeftBehind(CollectionEntry entry, KeyRange range, RawDocument document) {
+        return entry.ownership()
+                .filter(ownership -> {
+                    byte[] key = ownership.key().keyOf(document);
+                    return range.contains(key) && !ownership.owns(key);
+                })
+                .isPresent();
+    }
+}

@@ -1,0 +1,300 @@
+package io.ostraka.node.session;
+
+import static io.ostraka.core.error.ErrorCode.INCOMPLETE_TRANSACTION_HISTORY;
+import static io.ostraka.core.error.ErrorCode.TRANSACTION_TOO_OLD;
+import static io.ostraka.node.write.ReservedCollections.TRANSACTIONS;
+import static io.ostraka.node.write.ReservedCollections.TRANSACTION_PARTS;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.KeyString;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.view.CatalogWatch;
+import io.ostraka.node.view.Lookup;
+import io.ostraka.node.view.PresentView;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.SessionCache;
+import io.ostraka.node.write.SessionRecord;
+import io.ostraka.node.write.Term;
+import io.ostraka.node.write.WriteParts;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+
+/** Keeps the records by which retried writes find their first results. Safe for many threads. */
+public final class SessionWriter {
+
+    private final WriteParts parts;
+
+    public SessionWriter(WriteParts parts) {
+        this.parts = parts;
+    }
+
+    /**
+     * Runs a write that holds its session. While a range it writes to is being handed over to another shard it waits without the
+     * session, and then begins again: what the other shard has recorded of the session must come here before the range does.
+     * What the write has done by then is recorded, and answered as for a retry.
+     *
+     * @param write gets {@link HeldSession#NONE} where the operation has no {@code txnNumber}
+     * @throws io.ostraka.core.error.CommandException 225 TransactionTooOld for a number below the session's highest
+     */
+    public <T> T held(Operation operation, Function<HeldSession, T> write) {
+        // The first one for all waits: they have one bound together.
+        CatalogWatch watch = null;
+        while (true) {
+            operation.checkAlive();
+            if (watch != null) {
+                watch.note();
+            }
+            try (HeldSession session = hold(operation)) {
+                return write.apply(session);
+            } catch (RestartWriteException blocked) {
+                // By now the session is free.
+                watch = watch == null ? blocked.watch() : watch;
+                watch.await();
+            }
+        }
+    }
+
+    private HeldSession hold(Operation operation) {
+        if (operation.options().txnNumber().isEmpty()
+                || operation.options().lsid().isEmpty()
+                || operation.isInTransaction()) {
+            return HeldSession.NONE;
+        }
+        return hold(
+                operation.options().lsid().get(),
+                operation.options().txnNumber().getAsLong(),
+                operation);
+    }
+
+    /**
+     * Whether a statement has run here; waits for one that runs.
+     *
+     * @throws io.ostraka.core.error.CommandException 225 as {@link #hold}
+     */
+    public boolean hasRun(RawDocument lsid, long number, int statement, Operation operation) {
+        try (HeldSession session = hold(lsid.compact(), number, operation)) {
+            return session.first(statement).isPresent();
+        }
+    }
+
+    private HeldSession hold(RawDocument lsid, long number, Operation operation) {
+        prepare(operation);
+        Term term = parts.terms().current();
+        LockSet lock = term.prepared().session(lsid, number, operation);
+        PresentView present = new PresentView(parts.views());
+        boolean held = false;
+        try {
+            CollectionEntry collection = parts.views().catalog().get(TRANSACTIONS);
+            Optional<SessionCache.Stored> stored =
+                    term.sessions().take(lsid).or(() -> stored(present.get(), collection, lsid));
+            SessionRecord record = stored.map(SessionCache.Stored::record)
+                    .filter(found -> found.number() >= number)
+                    .orElseGet(() -> SessionRecord.fresh(lsid, number));
+            if (record.number() > number) {
+                throw TRANSACTION_TOO_OLD.because(
+                        "Retryable write with txnNumber %d is prohibited on this session because a newer one with "
+                                + "txnNumber %d has already started",
+                        number, record.number());
+            }
+            if (record.committed()) {
+                throw INCOMPLETE_TRANSACTION_HISTORY.because(
+                        "txnNumber %d of this session belongs to a transaction that has been committed", number);
+            }
+            parts.retryableWrites().started(lsid, number);
+            held = true;
+            return new HeldSession(parts, term, lock, present, collection, stored, record);
+        } finally {
+            if (!held) {
+                present.close();
+                lock.close();
+            }
+        }
+    }
+
+    /**
+     * Adds to a transaction's changes that it is committed, unless the session is known to have gone on: a record of a higher
+     * number may have come with documents of another shard.
+     *
+     * @param collections those it has changed
+     */
+    public void commit(Term term, RawDocument lsid, long number, Set<UUID> collections, ChangeList changes) {
+        CollectionEntry collection = parts.views().catalog().get(TRANSACTIONS);
+        forgetCached(term, lsid);
+        Optional<SessionCache.Stored> stored = stored(collection, lsid);
+        if (stored.isEmpty() || stored.get().record().number() <= number) {
+            SessionRecord record =
+                    new SessionRecord(lsid, number, parts.clock().wallMillis(), collections, 0, List.of(), true);
+            var ignored = HeldSession.put(parts, term, collection, stored, record, changes);
+        }
+    }
+
+    /** The record of a session, as of now. */
+    public Optional<SessionRecord> find(RawDocument lsid) {
+        try (View view = parts.views().open()) {
+            return find(view, lsid);
+        }
+    }
+
+    /** Makes the collections where they are missing. Before any lock. */
+    public void prepare(Operation operation) {
+        for (Namespace namespace : List.of(TRANSACTIONS, TRANSACTION_PARTS)) {
+            if (parts.views().catalog().find(namespace).isEmpty()) {
+                // The client's operation was sent under the placement of what it writes, not of this.
+                Operation own = Operation.ofProcess("sessions", namespace.database(), operation.deadline());
+                new CollectionWriter(parts).createImplicitly(namespace, own);
+            }
+        }
+    }
+
+    private Optional<SessionCache.Stored> stored(CollectionEntry collection, RawDocument lsid) {
+        try (View view = parts.views().open()) {
+            return stored(view, collection, lsid);
+        }
+    }
+
+    private static Optional<SessionCache.Stored> stored(View view, CollectionEntry collection, RawDocument lsid) {
+        return Lookup.byId(view, collection, id(lsid))
+                .map(found -> SessionCache.Stored.read(found.id(), found.document()));
+    }
+
+    private static KeyString id(RawDocument lsid) {
+        return KeyString.of(lsid.toBson());
+    }
+
+    /**
+     * Takes over the records of another shard: a higher number wins, of the same one the statements unite. May be done again
+     * with the same or older ones.
+     *
+     * @param records whole ones, at most a hundred or so
+     */
+    public void merge(List<SessionRecord> records, Operation operation) {
+        if (records.isEmpty()) {
+            return;
+        }
+        prepare(operation);
+        Map<RawDocument, SessionRecord> last = new LinkedHashMap<>();
+        records.stream().sorted(BY_LSID).forEach(record -> last.merge(record.lsid(), record, SessionWriter::united));
+        Term term = parts.terms().current();
+        LockSet locks = term.locks().begin();
+        boolean proposed = false;
+        try {
+            last.keySet().forEach(lsid -> locks.session(lsid, operation));
+            CollectionEntry collection = parts.views().catalog().get(TRANSACTIONS);
+            ChangeList changes = parts.changes();
+            for (SessionRecord record : last.values()) {
+                forgetCached(term, record.lsid());
+                Optional<SessionCache.Stored> stored = stored(collection, record.lsid());
+                Optional<SessionRecord> own =
+                        stored.map(SessionCache.Stored::record).map(this::whole);
+                SessionRecord next = own.map(mine -> united(mine, record)).orElse(record);
+                if (own.isEmpty() || !own.get().equals(next)) {
+                    var ignored = HeldSession.put(parts, term, collection, stored, next, changes);
+                }
+            }
+            proposed = true;
+            parts.proposer().propose(locks, changes, operation);
+        } finally {
+            if (!proposed) {
+                locks.close();
+            }
+        }
+    }
+
+    private static final Comparator<SessionRecord> BY_LSID =
+            Comparator.comparing(record -> record.lsid().toByteArray(), Arrays::compareUnsigned);
+
+    private static SessionRecord united(SessionRecord mine, SessionRecord other) {
+        if (mine.number() != other.number()) {
+            return mine.number() > other.number() ? mine : other;
+        }
+        List<SessionRecord.Run> runs = new ArrayList<>(mine.runs());
+        other.runs().stream().filter(run -> !runs.contains(run)).forEach(runs::add);
+        Set<UUID> collections = new LinkedHashSet<>(mine.collections());
+        collections.addAll(other.collections());
+        return new SessionRecord(
+                mine.lsid(),
+                mine.number(),
+                Math.max(mine.wallMillis(), other.wallMillis()),
+                collections,
+                0,
+                runs,
+                mine.committed() || other.committed());
+    }
+
+    /** Under the session's lock, before its record is written otherwise than by who takes it from there. */
+    private static void forgetCached(Term term, RawDocument lsid) {
+        Optional<SessionCache.Stored> unused = term.sessions().take(lsid);
+    }
+
+    /** The record of a session in a View. */
+    public Optional<SessionRecord> find(View view, RawDocument lsid) {
+        return view.find(TRANSACTIONS)
+                .flatMap(collection -> Lookup.byId(view, collection, id(lsid)))
+                .map(found -> SessionRecord.of(found.document()));
+    }
+
+    /** A record with all that was put away. */
+    public SessionRecord whole(SessionRecord record) {
+        return record.parts() == 0 ? record : record.whole(HeldSession.older(parts, record));
+    }
+
+    /**
+     * Forgets sessions that nobody uses at the moment.
+     *
+     * @param lsids at most a hundred or so
+     * @param before those whose last write was earlier than this wall time
+     * @return how many were forgotten
+     */
+    public int forget(List<RawDocument> lsids, long before, Operation operation) {
+        Optional<CollectionEntry> collection = parts.views().catalog().find(TRANSACTIONS);
+        if (collection.isEmpty()) {
+            return 0;
+        }
+        Term term = parts.terms().current();
+        LockSet locks = term.locks().begin();
+        boolean proposed = false;
+        try {
+            ChangeList changes = parts.changes();
+            int forgotten = 0;
+            for (RawDocument lsid : lsids) {
+                Optional<SessionCache.Stored> stored =
+                        locks.trySession(lsid) ? stored(collection.get(), lsid) : Optional.empty();
+                if (stored.isPresent()) {
+                    forgetCached(term, lsid);
+                    SessionRecord record = stored.get().record();
+                    if (record.wallMillis() < before) {
+                        HeldSession.dropParts(parts, record, changes);
+                        RawDocument raw = stored.get().raw();
+                        changes.unbook(
+                                collection.get(),
+                                stored.get().id(),
+                                raw,
+                                parts.indexer().keys(collection.get(), raw));
+                        forgotten++;
+                    }
+                }
+            }
+            proposed = true;
+            parts.proposer().propose(locks, changes, operation);
+            return forgotten;
+        } finally {
+            if (!proposed) {
+                locks.close();
+            }
+        }
+    }
+}

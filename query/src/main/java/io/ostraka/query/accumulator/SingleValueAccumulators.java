@@ -1,0 +1,122 @@
+package io.ostraka.query.accumulator;
+
+import io.ostraka.query.collation.Collation;
+import io.ostraka.query.value.Values;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonNull;
+import org.bson.BsonValue;
+
+/** Accumulators that keep one of the values. */
+final class SingleValueAccumulators {
+    private SingleValueAccumulators() {}
+
+    static final class First extends RetainingAccumulator {
+        private BsonValue value = BsonNull.VALUE;
+        private boolean any;
+
+        First() {
+            super("$first");
+        }
+
+        @Override
+        public void add(BsonValue next) {
+            if (!any) {
+                value = Values.isMissing(next) ? BsonNull.VALUE : next;
+                size.clear().add(value);
+                any = true;
+            }
+        }
+
+        @Override
+        public BsonValue result() {
+            return value;
+        }
+
+        @Override
+        public BsonDocument partial() {
+            return new BsonDocument("v", value).append("a", BsonBoolean.valueOf(any));
+        }
+
+        @Override
+        public void combine(BsonDocument partial) {
+            if (partial.getBoolean("a").getValue()) {
+                add(partial.get("v"));
+            }
+        }
+    }
+
+    static final class Last extends RetainingAccumulator {
+        private BsonValue value = BsonNull.VALUE;
+
+        Last() {
+            super("$last");
+        }
+
+        @Override
+        public void add(BsonValue next) {
+            value = Values.isMissing(next) ? BsonNull.VALUE : next;
+            size.clear().add(value);
+        }
+
+        @Override
+        public BsonValue result() {
+            return value;
+        }
+
+        @Override
+        public BsonDocument partial() {
+            return new BsonDocument("v", value);
+        }
+
+        @Override
+        public void combine(BsonDocument partial) {
+            add(partial.get("v"));
+        }
+    }
+
+    /** Null and missing values do not count. */
+    static final class Extreme extends RetainingAccumulator {
+        private final boolean greatest;
+        private final Collation collation;
+        private BsonValue value = BsonNull.VALUE;
+
+        Extreme(boolean greatest, Collation collation) {
+            super(greatest ? "$max" : "$min");
+            this.collation = collation;
+            this.greatest = greatest;
+        }
+
+        @Override
+        public void add(BsonValue next) {
+            if (Values.isNullish(next)) {
+                return;
+            }
+            int order = value.isNull() ? 0 : collation.order().compare(next, value);
+            if (value.isNull() || (greatest ? order > 0 : order < 0)) {
+                value = next;
+                size.clear().add(value);
+            }
+        }
+
+        @Override
+        public BsonValue result() {
+            return value;
+        }
+
+        @Override
+        public boolean isSmall() {
+            return true;
+        }
+
+        @Override
+        public BsonDocument partial() {
+            return new BsonDocument("v", value);
+        }
+
+        @Override
+        public void combine(BsonDocument partial) {
+            add(partial.get("v"));
+        }
+    }
+}

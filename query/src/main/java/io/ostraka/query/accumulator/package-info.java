@@ -1,0 +1,4 @@
+/**
+ * The accumulators of grouping and window stages.
+ */
+package io.ostraka.query.accumulator;

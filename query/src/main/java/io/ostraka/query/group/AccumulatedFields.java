@@ -1,0 +1,41 @@
+package io.ostraka.query.group;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.query.accumulator.Accumulator;
+import io.ostraka.query.accumulator.RankingAccumulator;
+import io.ostraka.query.expression.Evaluator;
+import io.ostraka.query.expression.Expression;
+import io.ostraka.query.expression.Scope;
+import io.ostraka.query.run.RunContext;
+import io.ostraka.query.stage.Stage;
+import org.bson.BsonValue;
+
+/** How accumulated fields are begun and fed, for all that accumulate. */
+public final class AccumulatedFields {
+    private AccumulatedFields() {}
+
+    /** @param id the group's, which the number of values wanted may depend on */
+    public static Accumulator make(Stage.Accumulated field, BsonValue id, RunContext context) {
+        if (field.parameter() instanceof Expression.Literal(var constant)) {
+            return field.kind().make(constant, context.collation());
+        }
+        RawDocument group = new RawBuilder()
+                .elements(id.isDocument() ? RawDocument.of(id.asDocument()) : RawDocument.EMPTY)
+                .put("_id", id)
+                .build();
+        return field.kind().make(Evaluator.evaluate(field.parameter(), new Scope(group, context)), context.collation());
+    }
+
+    public static void add(Stage.Accumulated field, Accumulator accumulator, RawDocument document, Scope scope) {
+        BsonValue value = Evaluator.evaluate(field.input(), scope);
+        accumulator.add(
+                field.order().isEmpty()
+                        ? value
+                        : RankingAccumulator.pair(
+                                field.order()
+                                        .keyOf(document, scope.context().collation())
+                                        .bytes(),
+                                value));
+    }
+}

@@ -1,0 +1,4 @@
+/**
+ * Execution of {@code $group} and {@code $bucketAuto}.
+ */
+package io.ostraka.query.group;

@@ -1,0 +1,184 @@
+package io.ostraka.query.join;
+
+import static io.ostraka.core.error.ErrorCode.QUERY_EXCEEDED_MEMORY_LIMIT_NO_DISK_USE_ALLOWED;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.KeyString;
+import io.ostraka.query.expression.Evaluator;
+import io.ostraka.query.expression.Scope;
+import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.OperatorMemory;
+import io.ostraka.query.run.RunContext;
+import io.ostraka.query.run.SpillSpace;
+import io.ostraka.query.stage.FieldSetter;
+import io.ostraka.query.stage.SpillableList;
+import io.ostraka.query.stage.Stage;
+import io.ostraka.query.value.ValueSize;
+import io.ostraka.query.value.Values;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonNull;
+import org.bson.BsonValue;
+
+/** One document's {@code $graphLookup}: step by step to what is connected, each document of the graph once. */
+public final class GraphLookupExecutor {
+    /** What a set needs for a key beside its bytes. */
+    private static final int KEY_OVERHEAD_BYTES = 64;
+
+    private static final int BATCH_BYTES = 1 << 20;
+
+    private final Stage.GraphLookup stage;
+    private final RunContext context;
+    private final Set<KeyString> visited = new HashSet<>();
+    private final Set<KeyString> asked = new HashSet<>();
+    private final SpillableList<RawDocument> found;
+    private final OperatorMemory memory;
+    private long keyBytes;
+
+    private GraphLookupExecutor(Stage.GraphLookup stage, RunContext context, SpillableList<RawDocument> found) {
+        this.stage = stage;
+        this.context = context;
+        this.found = found;
+        this.memory = new OperatorMemory("$graphLookup", context);
+    }
+
+    /** The document with all it is connected to, which memory must hold. */
+    public static RawDocument apply(Stage.GraphLookup stage, RawDocument document, RunContext context) {
+        try (SpillableList<RawDocument> all = SpillableList.documents("$graphLookup", context.with(SpillSpace.NONE));
+                OperatorMemory encoding = new OperatorMemory("$graphLookup", context)) {
+            new GraphLookupExecutor(stage, context, all).walk(document);
+            RawBuilder array = new RawBuilder();
+            for (int i = 0; i < all.size(); i++) {
+                encoding.hold(OperatorMemory.ENCODING_COPIES
+                        * ((long) array.size() + all.get(i).size()));
+                array.put(Integer.toString(i), all.get(i));
+            }
+            return FieldSetter.set(document, stage.as(), array.build());
+        }
+    }
+
+    /** What a document is connected to, in turn; on disk, where memory does not hold it. */
+    public static DocumentStream found(Stage.GraphLookup stage, RawDocument document, RunContext context) {
+        SpillableList<RawDocument> all = SpillableList.documents("$graphLookup", context);
+        try {
+            new GraphLookupExecutor(stage, context, all).walk(document);
+        } catch (RuntimeException e) {
+            all.close();
+            throw e;
+        }
+        Iterator<RawDocument> each = all.iterator();
+        return new DocumentStream() {
+            @Override
+            public RawDocument next() {
+                return each.hasNext() ? each.next() : null;
+            }
+
+            @Override
+            public void close() {
+                all.close();
+            }
+        };
+    }
+
+    private void walk(RawDocument document) {
+        try (memory) {
+            walk(Evaluator.evaluate(stage.startWith(), new Scope(document, context)));
+        }
+    }
+
+    private void walk(BsonValue start) {
+        Map<KeyString, BsonValue> first = new LinkedHashMap<>();
+        if (start.isArray()) {
+            start.asArray().forEach(value -> enter(first, value));
+        } else if (!Values.isMissing(start)) {
+            enter(first, start);
+        }
+        Map<KeyString, BsonValue> frontier = first;
+        for (long depth = 0; !frontier.isEmpty() && (stage.depthMax() < 0 || depth <= stage.depthMax()); depth++) {
+            context.interruption().check();
+            frontier = expand(frontier, depth);
+        }
+    }
+
+    /** Puts a value where to look next, once. */
+    private void enter(Map<KeyString, BsonValue> frontier, BsonValue value) {
+        KeyString key = context.collation().key(value);
+        if (asked.add(key)) {
+            keep(key);
+            frontier.put(key, value);
+        }
+    }
+
+    /** Keys of where it has been stay in memory. */
+    private void keep(KeyString key) {
+        keyBytes += key.bytes().length + KEY_OVERHEAD_BYTES;
+        memory.hold(2 * keyBytes);
+        if (keyBytes > context.limits().groupBytesMax()) {
+            throw QUERY_EXCEEDED_MEMORY_LIMIT_NO_DISK_USE_ALLOWED.because(
+                    "The documents visited by $graphLookup exceed the memory limit of %d bytes. Use maxDepth "
+                            + "or restrictSearchWithMatch.",
+                    context.limits().groupBytesMax());
+        }
+    }
+
+    /** Queries the frontier in batches that fit into a request, and returns the next frontier. */
+    private Map<KeyString, BsonValue> expand(Map<KeyString, BsonValue> frontier, long depth) {
+        Map<KeyString, BsonValue> next = new LinkedHashMap<>();
+        for (Iterator<BsonValue> values = frontier.values().iterator(); values.hasNext(); ) {
+            BsonArray batch = new BsonArray();
+            ValueSize size = new ValueSize("$graphLookup");
+            while (values.hasNext() && size.bytes() < BATCH_BYTES) {
+                batch.add(values.next());
+                size.add(batch.getLast());
+            }
+            step(batch, depth, next);
+        }
+        return next;
+    }
+
+    private void step(BsonArray values, long depth, Map<KeyString, BsonValue> next) {
+        BsonArray conditions = new BsonArray(List.of(JoinValues.filter(stage.connectTo(), values)));
+        if (values.contains(BsonNull.VALUE)) {
+            conditions.add(new BsonDocument(stage.connectTo().text(), new BsonDocument("$exists", BsonBoolean.TRUE)));
+        }
+        if (!stage.restriction().isEmpty()) {
+            conditions.add(stage.restriction());
+        }
+        BsonValue match = conditions.size() == 1 ? conditions.getFirst() : new BsonDocument("$and", conditions);
+        List<RawDocument> pipeline = List.of(RawDocument.of(new BsonDocument("$match", match)));
+
+        try (DocumentStream stream = context.foreign()
+                .read(Optional.of(stage.from()), pipeline, stage.outer().toLet())) {
+            for (RawDocument document = stream.next(); document != null; document = stream.next()) {
+                context.interruption().check();
+                take(document, depth, next);
+            }
+        }
+    }
+
+    private void take(RawDocument document, long depth, Map<KeyString, BsonValue> next) {
+        BsonValue id = document.get("_id");
+        if (id != null) {
+            KeyString key = KeyString.of(id);
+            if (!visited.add(key)) {
+                return;
+            }
+            keep(key);
+        }
+        found.add(
+                stage.depthField().isPresent()
+                        ? FieldSetter.set(document, stage.depthField().get(), new BsonInt64(depth))
+                        : document.compact());
+        JoinValues.at(document, stage.connectFrom()).forEach(value -> enter(next, value));
+    }
+}

@@ -1,0 +1,216 @@
+package io.ostraka.query.window;
+
+import static io.ostraka.core.error.ErrorCode.DENSIFY_TOO_MANY;
+import static io.ostraka.core.error.ErrorCode.location;
+
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.date.DateZone;
+import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.RunContext;
+import io.ostraka.query.sort.SortPattern;
+import io.ostraka.query.stage.BlockingStage;
+import io.ostraka.query.stage.FieldSetter;
+import io.ostraka.query.stage.Stage;
+import io.ostraka.query.value.Arithmetic;
+import io.ostraka.query.value.Values;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonDateTime;
+import org.bson.BsonValue;
+
+/** One {@code $densify} being run, partition by partition: documents are made where a step has none. */
+public final class DensifyExecutor implements BlockingStage {
+    private static final int MADE_MAX = 500_000;
+
+    private final Stage.Densify stage;
+    private final RunContext context;
+    private final PartitionSort sort;
+    private BsonValue least; // of all partitions; null while there is none
+    private BsonValue most;
+    private int made;
+
+    public DensifyExecutor(Stage.Densify stage, RunContext context) {
+        this.stage = stage;
+        this.context = context;
+
+        SortPattern order = new SortPattern(List.of(new SortPattern.Part(stage.field(), false)));
+        this.sort = new PartitionSort("$densify", GapParser.partitionKey(stage.partitionBy()), order, context);
+    }
+
+    public Iterator<RawDocument> run(DocumentStream input) {
+        Iterator<List<RawDocument>> partitions = sort.of(looking(input));
+        if (!partitions.hasNext() && stage.partitionBy().isEmpty()) {
+            return densify(List.of());
+        }
+        return BlockingStage.flat(partitions, this::densify);
+    }
+
+    @Override
+    public void close() {
+        sort.close();
+    }
+
+    /** The same documents, of which the least and the greatest value are remembered. */
+    private DocumentStream looking(DocumentStream input) {
+        return new DocumentStream() {
+            @Override
+            public RawDocument next() {
+                RawDocument document = input.next();
+                if (document != null) {
+                    look(value(document, stage.field()));
+                }
+                return document;
+            }
+
+            @Override
+            public void close() {
+                input.close();
+            }
+        };
+    }
+
+    private void look(BsonValue value) {
+        if (Values.isNullish(value)) {
+            return;
+        }
+        if (!(stage.unit().isPresent() ? value.isDateTime() : Values.isNumber(value))) {
+            throw location(
+                    value.isDateTime() || Values.isNumber(value) ? 6053600 : 5733201,
+                    "PlanExecutor error during aggregation :: caused by :: Densify field type must be numeric, or a"
+                            + " date where there is a unit, but is %s",
+                    Values.typeName(value));
+        }
+        least = least == null || before(value, least) ? value : least;
+        most = most == null || before(most, value) ? value : most;
+    }
+
+    private static boolean before(BsonValue one, BsonValue other) {
+        return ValueOrder.ORDER.compare(one, other) < 0;
+    }
+
+    private static BsonValue value(RawDocument document, FieldPath path) {
+        RawCursor found = path.find(document);
+        return found == null ? Values.MISSING : found.value();
+    }
+
+    /** The documents of a partition, with those that are made before each and behind the last, one by one as they are asked for. */
+    private Iterator<RawDocument> densify(List<RawDocument> partition) {
+        Optional<Grid> grid = grid(partition);
+        return new Iterator<>() {
+            private int at;
+
+            @Override
+            public boolean hasNext() {
+                return at < partition.size() || grid.isPresent() && grid.get().isWithin();
+            }
+
+            @Override
+            public RawDocument next() {
+                if (at == partition.size()) {
+                    return grid.orElseThrow().make();
+                }
+                RawDocument document = partition.get(at);
+                BsonValue value = value(document, stage.field());
+                if (grid.isPresent() && !Values.isNullish(value)) {
+                    if (grid.get().isBefore(value)) {
+                        return grid.get().make();
+                    }
+                    grid.get().pass(value);
+                }
+                at++;
+                return document;
+            }
+        };
+    }
+
+    /** Nothing where there is no value to begin at. Those without one come first in a partition. */
+    private Optional<Grid> grid(List<RawDocument> partition) {
+        RawDocument like = partition.isEmpty() ? RawDocument.EMPTY : partition.getFirst();
+        return switch (stage.bounds()) {
+            case Stage.Densify.Between(var from, var to) -> Optional.of(new Grid(from, to, false, like));
+            case Stage.Densify.Full() ->
+                Optional.ofNullable(least)
+                        .filter(_ -> !Values.isNullish(value(partition.getLast(), stage.field())))
+                        .map(from -> new Grid(from, most, true, like));
+            case Stage.Densify.OfPartition() -> {
+                int first = 0;
+                while (first < partition.size() && Values.isNullish(value(partition.get(first), stage.field()))) {
+                    first++;
+                }
+                yield first == partition.size()
+                        ? Optional.empty()
+                        : Optional.of(new Grid(
+                                value(partition.get(first), stage.field()),
+                                value(partition.getLast(), stage.field()),
+                                true,
+                                like));
+            }
+        };
+    }
+
+    /** The steps of one partition, of which those that no document stands on are made. */
+    private final class Grid {
+
+        private final BsonValue to;
+        private final boolean inclusive;
+        private final RawDocument like;
+
+        private BsonValue next;
+
+        /** @param like a document of the partition */
+        Grid(BsonValue from, BsonValue to, boolean inclusive, RawDocument like) {
+
+            this.to = to;
+            this.inclusive = inclusive;
+            this.like = like;
+            next = from.isDateTime() ? from : Arithmetic.add(from, Arithmetic.zeroLike(stage.step()));
+        }
+
+        boolean isWithin() {
+            int order = ValueOrder.ORDER.compare(next, to);
+            return inclusive ? order <= 0 : order < 0;
+        }
+
+        boolean isBefore(BsonValue value) {
+            return isWithin() && before(next, value);
+        }
+
+        /** Nothing is made where a document stands. */
+        void pass(BsonValue value) {
+            if (isWithin() && ValueOrder.equal(next, value)) {
+                next = value;
+                advance();
+            }
+        }
+
+        RawDocument make() {
+            context.interruption().check();
+            if (++made > MADE_MAX) {
+                throw DENSIFY_TOO_MANY.because(
+                        "Generated more than %d documents in $densify; use a greater step", MADE_MAX);
+            }
+            RawDocument document = RawDocument.EMPTY;
+            for (FieldPath path : stage.partitionBy()) {
+                BsonValue value = value(like, path);
+                if (!Values.isMissing(value)) {
+                    document = FieldSetter.set(document, path, value);
+                }
+            }
+            document = FieldSetter.set(document, stage.field(), next);
+            advance();
+            return document;
+        }
+
+        private void advance() {
+            next = stage.unit().isEmpty()
+                    ? Arithmetic.add(next, stage.step())
+                    : new BsonDateTime(stage.unit()
+                            .get()
+                            .add(next.asDateTime().getValue(), Values.toLong(stage.step()), DateZone.UTC));
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.ostraka.query.window;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.query.accumulator.Accumulator;
+import io.ostraka.query.expression.Evaluator;
+import io.ostraka.query.expression.Scope;
+import io.ostraka.query.group.AccumulatedFields;
+import io.ostraka.query.run.RunContext;
+import io.ostraka.query.stage.SpillableList;
+import io.ostraka.query.stage.Stage;
+import java.util.List;
+import org.bson.BsonDocument;
+import org.bson.BsonNull;
+import org.bson.BsonValue;
+
+/**
+ * What wide windows gather that leave documents behind as they move on. A document is taken in twice, and not once for each
+ * window it is in: up to a mark it is known what each document and all behind it have gathered, and from the mark on what
+ * all have. A window is put together of the two; once it has left the mark behind, the next mark is its end.
+ */
+final class MovingWindow implements AutoCloseable {
+    private final List<RawDocument> partition;
+    private final Stage.Accumulated field;
+    private final RunContext context;
+    /** The last document before the mark first. */
+    private SpillableList<RawDocument> before;
+
+    private Accumulator behind;
+    private int mark;
+    private int taken;
+
+    MovingWindow(List<RawDocument> partition, Stage.Accumulated field, RunContext context) {
+        this.partition = partition;
+        this.field = field;
+        this.context = context;
+        this.before = SpillableList.documents("$setWindowFields", context);
+        this.behind = fresh();
+    }
+
+    private Accumulator fresh() {
+        return AccumulatedFields.make(field, BsonNull.VALUE, context);
+    }
+
+    private void add(Accumulator accumulator, int at) {
+        RawDocument document = partition.get(at);
+        accumulator.add(Evaluator.evaluate(field.input(), new Scope(document, context)));
+    }
+
+    /** @param from no less than that of the window before, as is {@code to} */
+    BsonValue result(int from, int to) {
+        if (from > mark) {
+            setMark(from, to);
+        }
+        for (; taken < to; taken++) {
+            add(behind, taken);
+        }
+        Accumulator whole = fresh();
+        if (from < mark) {
+            whole.combine(before.get(mark - 1 - from).toBson());
+        }
+        whole.combine(behind.partial());
+        return whole.slidingResult();
+    }
+
+    private void setMark(int from, int to) {
+        before.close();
+        before = SpillableList.documents("$setWindowFields", context);
+        BsonDocument next = null;
+        for (int at = to - 1; at >= from; at--) {
+            context.interruption().check();
+            Accumulator own = fresh();
+            add(own, at);
+            if (next != null) {
+                own.combine(next);
+            }
+            next = own.partial();
+            before.add(RawDocument.of(next));
+        }
+        mark = to;
+        taken = to;
+        behind = fresh();
+    }
+
+    @Override
+    public void close() {
+        before.close();
+    }
+}

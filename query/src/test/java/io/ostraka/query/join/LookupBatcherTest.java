@@ -1,0 +1,97 @@
+package io.ostraka.query.join;
+
+import static io.ostraka.query.TestRun.CONTEXT;
+import static io.ostraka.query.TestRun.docs;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.query.AnyQuery;
+import io.ostraka.query.collation.Collation;
+import io.ostraka.query.expression.Variables;
+import io.ostraka.query.pipeline.Pipeline;
+import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.ForeignCollections;
+import io.ostraka.query.run.RunContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.junit.jupiter.api.Test;
+
+/** What many documents are joined with at once is what each is joined with alone. */
+class LookupBatcherTest {
+    private static final List<String> FIELDS = List.of("_id", "a", "b", "c", "a.b", "b.c", "c.a");
+
+    private static final RunContext FOLDING =
+            CONTEXT.with(Collation.of(Optional.of(RawDocument.of(BsonDocument.parse("{locale: 'en', strength: 1}")))));
+
+    private static List<RawDocument> join(
+            List<RawDocument> documents, List<RawDocument> others, String pipeline, RunContext context) {
+        ForeignCollections foreign = (_, stages, let) ->
+                Pipeline.parse(stages, Variables.of(let, context)).open(DocumentStream.of(others), context);
+        return Pipeline.parse(docs(pipeline))
+                .open(DocumentStream.of(documents), context.with(foreign))
+                .toList();
+    }
+
+    @Property(tries = 1_000)
+    void eachIsJoinedAsIfItWereAlone(@ForAll long seed) {
+        AnyQuery any = new AnyQuery(seed);
+        List<RawDocument> documents = any.documents(30);
+        List<RawDocument> others = any.documents(20);
+        String join = "{$lookup: {from: 'others', localField: '%s', foreignField: '%s', as: 'all'}}"
+                .formatted(any.one(FIELDS), any.one(FIELDS));
+        for (String pipeline : List.of("[" + join + "]", "[" + join + ", {$unwind: '$all'}]")) {
+            for (RunContext context : List.of(CONTEXT, FOLDING)) {
+                List<RawDocument> alone = new ArrayList<>();
+                documents.forEach(each -> alone.addAll(join(List.of(each), others, pipeline, context)));
+                assertThat(join(documents, others, pipeline, context))
+                        .as("%s of %s with %s", pipeline, documents, others)
+                        .isEqualTo(alone);
+            }
+        }
+    }
+
+    @Test
+    void manyAskSeldom() {
+        List<RawDocument> documents = new ArrayList<>();
+        for (int i = 0; i < 5_000; i++) {
+            documents.add(RawDocument.of(new BsonDocument("_id", new BsonInt32(i))));
+        }
+        AtomicInteger asked = new AtomicInteger();
+        ForeignCollections foreign = (_, stages, _) -> {
+            int unused = asked.incrementAndGet();
+            return Pipeline.parse(stages).open(DocumentStream.of(documents), CONTEXT);
+        };
+        List<RawDocument> found = Pipeline.parse(
+                        docs("[{$lookup: {from: 'others', localField: '_id', foreignField: '_id', as: 'all'}},"
+                                + " {$match: {$expr: {$eq: [['$_id'], '$all._id']}}}]"))
+                .open(DocumentStream.of(documents), CONTEXT.with(foreign))
+                .toList();
+        assertThat(found).hasSameSizeAs(documents);
+        assertThat(asked).hasValueLessThan(20);
+    }
+
+    /** What belongs to a batch may be more than is held; then each is looked up alone. */
+    @Test
+    void manyThatHaveMuchAreJoinedAsWell() {
+        List<RawDocument> documents = new ArrayList<>();
+        List<RawDocument> others = new ArrayList<>();
+        String text = "x".repeat(1 << 20);
+        for (int i = 0; i < 40; i++) {
+            documents.add(RawDocument.of(BsonDocument.parse("{_id: %d}".formatted(i))));
+            others.add(RawDocument.of(BsonDocument.parse("{_id: %d, text: '%s'}".formatted(i, text))));
+        }
+        assertThat(join(
+                        documents,
+                        others,
+                        "[{$lookup: {from: 'others', localField: '_id', foreignField: '_id', as: 'all'}},"
+                                + " {$project: {n: {$size: '$all'}}}, {$match: {n: 1}}]",
+                        CONTEXT))
+                .hasSameSizeAs(documents);
+    }
+}
