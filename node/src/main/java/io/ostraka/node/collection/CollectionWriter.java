@@ -14,7 +14,6 @@ import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ListedOptions;
-import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.view.StoredFormat;
@@ -319,7 +318,7 @@ public final class CollectionWriter {
                 IndexEntry index = change.which().apply(entry);
                 IndexDefinition after = change.change().apply(index.definition());
                 if (after.hidden()) {
-                    IndexWriter.checkShardKeyKept(entry, each -> each.ident() != index.ident());
+                    ShardKeyIndexes.checkKept(entry, each -> each.ident() != index.ident());
                 }
                 modified.set(new ModifiedIndex(index.definition(), after));
                 changes.catalog(new CatalogChange.PutIndex(entry.ident(), index.with(after)));

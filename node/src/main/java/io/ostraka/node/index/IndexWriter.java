@@ -1,6 +1,5 @@
 package io.ostraka.node.index;
 
-import static io.ostraka.core.error.ErrorCode.CANNOT_DROP_SHARD_KEY_INDEX;
 import static io.ostraka.core.error.ErrorCode.INDEX_BUILD_ABORTED;
 import static io.ostraka.core.error.ErrorCode.INDEX_KEY_SPECS_CONFLICT;
 import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
@@ -14,11 +13,11 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationStats;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.collection.ShardKeyIndexes;
 import io.ostraka.node.lock.IndexKey;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.StoredFormat;
@@ -373,7 +372,7 @@ public final class IndexWriter {
             }
             CollectionEntry entry = present(existing, namespace);
             if (!entry.ownership().filter(owned -> owned.key().hasHashed()).isPresent()) {
-                checkShardKeyKept(entry, index -> !which.test(index));
+                ShardKeyIndexes.checkKept(entry, index -> !which.test(index));
             }
             for (IndexEntry index : entry.indexes()) {
                 if (which.test(index)) {
@@ -437,22 +436,11 @@ public final class IndexWriter {
     /** Drops all but the one on {@code _id} and those that support the shard key. @return how many there were before */
     public int dropAll(Namespace namespace, Operation operation) {
         CollectionEntry entry = present(parts.views().catalog().find(namespace), namespace);
-        dropIf(namespace, index -> !index.definition().isId() && !supports(entry.ownership(), index), true, operation);
+        dropIf(
+                namespace,
+                index -> !index.definition().isId() && !ShardKeyIndexes.supports(entry.ownership(), index),
+                true,
+                operation);
         return entry.indexes().size();
-    }
-
-    private static boolean supports(Optional<Ownership> ownership, IndexEntry index) {
-        return ownership
-                .filter(owned -> index.definition().supports(owned.key()))
-                .isPresent();
-    }
-
-    public static void checkShardKeyKept(CollectionEntry entry, Predicate<IndexEntry> stays) {
-        if (entry.ownership().isPresent()
-                && entry.indexes().stream().anyMatch(index -> supports(entry.ownership(), index))
-                && entry.indexes().stream().filter(stays).noneMatch(index -> supports(entry.ownership(), index))) {
-            throw CANNOT_DROP_SHARD_KEY_INDEX.because(
-                    "Cannot drop the only compatible index for this collection's shard key");
-        }
     }
 }
