@@ -208,7 +208,7 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
     /** Runs the stages of an update on one document. */
     public static RawDocument applyToOne(List<Stage> stages, RawDocument document, RunContext context) {
         if (FieldPositions.areNeeded(stages)) {
-            FieldPositions positions = new FieldPositions(document);
+            FieldPositions positions = new FieldPositions(document, context);
             RawDocument result = document;
             for (Stage stage : stages) {
                 result = positions.after(stage, applyToOne(List.of(stage), result, context));
