@@ -63,6 +63,8 @@
     <!-- Short tests end before the optimizing compiler pays off. -->
     <test.jit>1</test.jit>
     <test.opens></test.opens>
+    <!-- Test JVMs of the modules whose tests mostly wait; ./ostraka test raises it. -->
+    <test.forks>1</test.forks>
     <test.groups></test.groups>
     <test.excludedGroups>long,reference</test.excludedGroups>
   </properties>
@@ -132,7 +134,8 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>${test.memory} -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit} -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.opens}</argLine>
+            <argLine>${test.memory} -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit} -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.opens} -Dostraka.fork=${surefire.forkNumber}</argLine>
+            <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>

@@ -8,12 +8,12 @@
   <properties>
     <!-- The simulation says who runs virtual threads, for which the JDK has no public way yet. -->
     <test.opens>--add-opens=java.base/java.lang=ALL-UNNAMED</test.opens>
+    <forkCount>${test.forks}</forkCount>
   </properties>
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-server</artifactId></dependency>
     <dependency><groupId>org.mongodb</groupId><artifactId>mongodb-driver-sync</artifactId><version>${driver.version}</version><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version><scope>test</scope></dependency>
     <!-- What the program needs beside the embedded cluster: tests start it as a process on their own class path. -->
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version><scope>test</scope></dependency>

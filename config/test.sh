@@ -8,7 +8,7 @@ case "$*" in "" | --long) lint=true ;; *) lint=false ;; esac
 
 excluded=long,reference
 case "${1:-}" in
-  --long) shift; excluded=reference; set -- -Pecosystem -Dtest.jit=4 "$@" ;;
+  --long) shift; excluded=reference; set -- -Pecosystem -Dtest.jit=4 -Dostraka.long=true "$@" ;;
   --reference)
     reference=${2:-}
     [[ $reference = /* ]] || reference=$OLDPWD/$reference
@@ -19,6 +19,8 @@ case "${1:-}" in
     shift 2
     excluded=none
     set -- -Dtest.groups=reference -Dtest.jit=4 -Dostraka.reference="$reference" "$@" ;;
+  # The other suites run serially: they measure times, or share MongoDB deployments.
+  *) set -- -T2 -Dtest.forks=2 "$@" ;;
 esac
 
 started=$(date +%s)
@@ -49,19 +51,33 @@ rm -f acceptance/target-npm.log
 
 log=$(mktemp)
 times=$(mktemp)
-MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m ${MAVEN_OPTS:-}" "$mvn" -B -ntp verify -Dtest.excludedGroups="$excluded" "$@" 2>&1 | tee "$log"
+if [ "$lint" = true ]; then
+  # The linter runs beside the acceptance tests. Maven writes this file once everything is compiled.
+  compiled=acceptance/target/classpath
+  rm -f "$compiled"
+  (
+    until [ -s "$compiled" ]; do kill -0 $$ || exit 1; sleep 1; done
+    exec nice bash config/lint/check.sh
+  ) > "$log.lint" 2>&1 &
+  linter=$!
+fi
+MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -Xms512m ${MAVEN_OPTS:-}" \
+  "$mvn" -B -ntp verify -Dtest.excludedGroups="$excluded" "$@" 2>&1 | tee "$log"
 status=${PIPESTATUS[0]}
-if [ "$status" = 0 ] && [ "$lint" = true ]; then bash config/lint/check.sh || status=1; fi
+if [ "$lint" = true ]; then
+  [ -s "$compiled" ] || kill "$linter"
+  wait "$linter" || status=1
+  cat "$log.lint"
+fi
 
 # Seconds by group: a module's own tests are one group, the acceptance tests are grouped by package.
 # From the lines printed, not from the reports: classes with tests of two engines write one report over the other.
 # A line a class: module, class, seconds, tests, errors and failures, skipped.
 awk '
-  / Building ostraka-/ { for (i = 1; i < NF; i++) if ($i == "Building") { module = $(i + 1); sub(/^ostraka-/, "", module) } }
   /Tests run: .* Time elapsed: / { gsub(/,/, "")
     for (i = 1; i <= NF; i++) { if ($i == "run:") t = $(i + 1); if ($i == "Failures:") f = $(i + 1); if ($i == "Errors:") e = $(i + 1)
       if ($i == "Skipped:") s = $(i + 1); if ($i == "elapsed:") sec = $(i + 1); if ($i == "in") class = $(i + 1) }
-    print module, class, sec, t, e + f, s }' "$log" > "$times"
+    split(class, part, "."); print part[3], class, sec, t, e + f, s }' "$log" > "$times"
 echo
 echo "Time by group:"
 awk '
@@ -81,5 +97,5 @@ echo "  in all                       $(( $(date +%s) - started )) s, build and c
 names=$(awk '$6 > 0 { print $2 }' "$times" | tr '\n' ' ')
 [ -n "$names" ] && echo "Skipped tests in: $names"
 awk '{ t += $4; bad += $5; s += $6 } END { printf "%d passed, %d failed, %d skipped\n", t - bad - s, bad, s }' "$times"
-rm -f "$times" "$log"
+rm -f "$times" "$log" "$log.lint"
 exit "$status"

@@ -5,6 +5,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>ostraka-node</artifactId>
+  <properties>
+    <forkCount>${test.forks}</forkCount>
+  </properties>
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-core</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-query</artifactId></dependency>

@@ -27,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -113,6 +114,7 @@ class ShellHelpersTest {
     }
 
     @Test
+    @Tag("long")
     void statusOfManyChunksCostsLittleMoreThanReadingThem() throws IOException {
         Clients.assumePresent();
         try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT)) {

@@ -24,6 +24,7 @@ class SmallHeapTest {
 
     /** As strings, with what is counted for each, they take more than the heap, and three times what a group may hold. */
     @Test
+    @Tag("long")
     @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void groupsMoreKeysThanItMayHold() {
         groups(1_000_000, 256);

@@ -26,6 +26,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.bson.Document;
 import org.bson.types.MaxKey;
 import org.bson.types.MinKey;
@@ -197,7 +198,7 @@ class KilledClusterTest {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (acknowledged.size() < count) {
             assertThat(System.nanoTime()).as("writes go on, seed %d", seed).isLessThan(end);
-            Thread.onSpinWait();
+            LockSupport.parkNanos(1_000_000);
         }
     }
 

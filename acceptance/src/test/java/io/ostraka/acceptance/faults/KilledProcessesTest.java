@@ -8,6 +8,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
+import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -53,7 +54,15 @@ class KilledProcessesTest {
 
     private ChildProcess member(String kind, String set) throws IOException {
         String data = Files.createDirectories(folder.resolve(set)).toString();
-        ChildProcess member = start("mongod", kind, "--replSet", set, "--dbpath", data, "--port", "0");
+        ChildProcess member = start(
+                "mongod",
+                kind,
+                "--replSet",
+                set,
+                "--dbpath",
+                data,
+                "--port",
+                Integer.toString(ChildProcess.freePorts(1)));
         try (MongoClient client =
                 MongoClients.create("mongodb://127.0.0.1:" + port(member) + "/?directConnection=true")) {
             Document initiated =
@@ -74,7 +83,12 @@ class KilledProcessesTest {
             shards.add(member("--shardsvr", "shard" + i));
         }
         for (int i = 0; i < 2; i++) {
-            routers.add(start("mongos", "--configdb", "config/127.0.0.1:" + port(config), "--port", "0"));
+            routers.add(start(
+                    "mongos",
+                    "--configdb",
+                    "config/127.0.0.1:" + port(config),
+                    "--port",
+                    Integer.toString(ChildProcess.freePorts(1))));
         }
         try (MongoClient client = client(0)) {
             for (int i = 0; i < 2; i++) {
@@ -129,9 +143,7 @@ class KilledProcessesTest {
                     return null;
                 }));
             }
-            while (acknowledged.size() < WRITES) {
-                Thread.onSpinWait();
-            }
+            Awaiting.await(() -> acknowledged.size() >= WRITES);
             routers.get(0).kill();
             killed.set(true);
             for (Future<?> each : writers) {

@@ -1,5 +1,6 @@
 package io.ostraka.acceptance.faults;
 
+import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.server.process.MemberProcess;
@@ -33,7 +34,7 @@ final class LossyCluster implements AutoCloseable {
         this.network = network;
         for (int i = 0; i < SETS.size(); i++) {
             Files.createDirectories(folder.resolve(SETS.get(i)));
-            members.add(start(i, 0));
+            members.add(start(i, ChildProcess.freePorts(1)));
             ports.add(members.get(i).port());
         }
         router = RouterProcess.start(

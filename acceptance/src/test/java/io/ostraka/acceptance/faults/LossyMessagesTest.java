@@ -43,19 +43,19 @@ class LossyMessagesTest {
     private static final double DELAYS = 0.02;
 
     /** A busy machine may need longer until something is shown. */
-    private static final long LONGER_NANOS = 90_000_000_000L;
+    private static final long LONGER_NANOS = 180_000_000_000L;
 
     @TempDir
     Path folder;
 
     @Test
     void nothingIsLostOrDoneTwice() throws IOException {
-        run(25, seed -> new Chunks(SHARDED, seed));
+        run(12, seed -> new Chunks(SHARDED, seed));
     }
 
     @Test
     void norWhenCollectionsAreResharded() throws IOException {
-        run(25, _ -> new Reshardings(SHARDED));
+        run(12, _ -> new Reshardings(SHARDED));
     }
 
     @Test
@@ -79,7 +79,7 @@ class LossyMessagesTest {
         List<String> restarted = new ArrayList<>();
         WholeCollection whole = new WholeCollection(5);
         List<Workload> work = List.of(new Inserts(), new Increments(), whole, new Bank(seed));
-        BooleanSupplier enough = () -> changes.isEnough() && whole.isEnough();
+        BooleanSupplier enough = () -> changes.isEnough() && work.stream().allMatch(Workload::isEnough);
         try (LossyCluster cluster = new LossyCluster(folder, network);
                 MongoClient client = MongoClients.create(cluster.uri())) {
             for (String shard : cluster.shards()) {

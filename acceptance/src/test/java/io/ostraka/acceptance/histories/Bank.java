@@ -111,6 +111,11 @@ public final class Bank implements Workload {
     }
 
     @Override
+    public boolean isEnough() {
+        return transfers.get() > LEAST && audits.get() > LEAST;
+    }
+
+    @Override
     public void check(MongoClient client, String about) {
         look(collection(client).find().into(new ArrayList<>()));
         assertThat(wrong).as(about).isEmpty();

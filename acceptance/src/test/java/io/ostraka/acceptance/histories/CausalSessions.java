@@ -80,6 +80,11 @@ public final class CausalSessions implements Workload {
     }
 
     @Override
+    public boolean isEnough() {
+        return reads.get() > LEAST;
+    }
+
+    @Override
     public void check(MongoClient client, String about) {
         assertThat(wrong).as(about).isEmpty();
         assertThat(reads.get()).as(about).isGreaterThan(LEAST);

@@ -53,6 +53,11 @@ public final class Inserts implements Workload {
     }
 
     @Override
+    public boolean isEnough() {
+        return acknowledged.size() > LEAST;
+    }
+
+    @Override
     public void check(MongoClient client, String about) {
         Set<String> there =
                 collection(client).find().map(each -> each.getString("_id")).into(new ArrayList<>()).stream()

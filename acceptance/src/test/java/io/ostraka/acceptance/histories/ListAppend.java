@@ -106,6 +106,11 @@ public final class ListAppend implements Workload {
     }
 
     @Override
+    public boolean isEnough() {
+        return committed() > LEAST;
+    }
+
+    @Override
     public void check(MongoClient client, String about) {
         List<Op> all = new ArrayList<>();
         for (Document each : collection(client).find()) {

@@ -35,6 +35,7 @@ public final class WholeCollection implements Workload {
     }
 
     /** Whether as much was done as shows something. */
+    @Override
     public boolean isEnough() {
         return updates.get() >= leastUpdates && counts.get() > LEAST && scans.get() > LEAST;
     }

@@ -26,4 +26,9 @@ public interface Workload {
     interface Worker {
         void work(MongoClient client, BooleanSupplier goOn);
     }
+
+    /** Returns true once enough operations have succeeded for {@link #check}. A busy machine needs longer. */
+    default boolean isEnough() {
+        return true;
+    }
 }

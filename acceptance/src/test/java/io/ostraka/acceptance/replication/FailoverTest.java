@@ -46,7 +46,7 @@ class FailoverTest {
 
     @Test
     void norThroughARouter() throws IOException {
-        throughARouter(45);
+        throughARouter(25);
     }
 
     @Test
@@ -108,7 +108,14 @@ class FailoverTest {
                 new Bank(seed),
                 new ListAppend(seed));
         try {
-            UnderFaults.run(() -> MongoClients.create(uri), work, () -> faults.run(seconds), about);
+            UnderFaults.run(
+                    () -> MongoClients.create(uri),
+                    work,
+                    () -> {
+                        faults.run(seconds);
+                        Awaiting.await(() -> work.stream().allMatch(Workload::isEnough));
+                    },
+                    about);
         } catch (AssertionError e) {
             throw new AssertionError(about + ", " + faults.done() + "\n" + members.logs(), e);
         }

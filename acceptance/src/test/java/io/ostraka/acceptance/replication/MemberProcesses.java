@@ -35,8 +35,14 @@ final class MemberProcesses implements AutoCloseable {
     private ChildProcess start(int number) {
         try {
             Path data = Files.createDirectories(folder.resolve("member" + number));
-            List<String> arguments =
-                    new ArrayList<>(List.of("mongod", "--replSet", SET, "--dbpath", data.toString(), "--port", "0"));
+            List<String> arguments = new ArrayList<>(List.of(
+                    "mongod",
+                    "--replSet",
+                    SET,
+                    "--dbpath",
+                    data.toString(),
+                    "--port",
+                    Integer.toString(ChildProcess.freePorts(1))));
             arguments.addAll(more);
             ChildProcess process =
                     ChildProcess.start(line -> line.contains("\"id\": 23016"), arguments.toArray(String[]::new));

@@ -3,6 +3,7 @@ package io.ostraka.acceptance.replication;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.storage.StorageLimits;
@@ -32,7 +33,7 @@ final class Members implements AutoCloseable {
 
     /** Another empty member. */
     int add() {
-        processes.add(start(processes.size(), 0));
+        processes.add(start(processes.size(), ChildProcess.freePorts(1)));
         return processes.size() - 1;
     }
 
@@ -60,7 +61,7 @@ final class Members implements AutoCloseable {
     /** Stops one and starts it on another port. */
     void move(int number) {
         processes.get(number).close();
-        processes.set(number, start(number, 0));
+        processes.set(number, start(number, ChildProcess.freePorts(1)));
     }
 
     /** Prepares a stopped member to continue alone. */

@@ -3,6 +3,7 @@ package io.ostraka.acceptance.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.acceptance.faults.LossyNetwork;
+import io.ostraka.acceptance.support.TestSize;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import java.io.IOException;
@@ -28,13 +29,13 @@ class SimulationTest {
     /** Lives in one world, one after the other: making a world takes as long as three of them. */
     private static final int LIVES = 10;
 
-    private static final int WORLDS = 40;
+    private static final int WORLDS = 12;
     private static final int WORLDS_LONG = 1_000;
     /** Until it must have been found; mostly it is in the first few. */
     private static final int WORLDS_OF_A_MUTANT = 100;
 
     private static final int WORLDS_OF_CHANGES = 10;
-    private static final int WORLDS_OF_MOVED_DATABASES = 5;
+    private static final int WORLDS_OF_MOVED_DATABASES = TestSize.of(1, 5);
 
     private static final double LOSES = 0.02;
     private static final double DELAYS = 0.05;

@@ -13,6 +13,7 @@ import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Splitter, merger and balancer come to rest while documents are written on and on: hours of it, in simulated time. */
@@ -24,6 +25,7 @@ class SteadyLoadTest {
     private static final int WRITES_AN_HOUR = 3_600;
 
     @Test
+    @Tag("long")
     void nothingIsSplitMergedOrMovedInTheEnd() throws Exception {
         long seed = Long.getLong("simulation.seed", System.nanoTime());
         Random random = new Random(seed);

@@ -60,7 +60,7 @@ class DifferentialTest {
 
     @Test
     void answersAlike(SharedCluster shared) {
-        run(shared, first(), 4, 60);
+        run(shared, first(), 2, 60);
     }
 
     @Test

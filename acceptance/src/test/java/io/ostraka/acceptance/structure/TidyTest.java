@@ -2,6 +2,7 @@ package io.ostraka.acceptance.structure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.core.file.Directories;
 import io.ostraka.server.options.OptionTable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Rules about files. */
@@ -19,12 +19,21 @@ class TidyTest {
     private static final int USUAL_LINES = 400;
 
     private static List<Path> sources() throws IOException {
-        try (Stream<Path> all = Files.walk(ROOT)) {
-            return all.filter(path -> path.toString().endsWith(".java"))
-                    .filter(path ->
-                            !ROOT.relativize(path).toString().matches("(.*/)?(node_modules|target/generated.*)/.*"))
-                    .toList();
+        return files(ROOT, ".java");
+    }
+
+    /** Does not enter build output, where other processes create and delete files meanwhile. */
+    private static List<Path> files(Path directory, String suffix) throws IOException {
+        List<Path> found = new ArrayList<>();
+        boolean module = Files.exists(directory.resolve("pom.xml"));
+        for (Path entry : Directories.list(directory, module ? "(?!(target|node_modules)$)[^.].*" : ".*")) {
+            if (Files.isDirectory(entry)) {
+                found.addAll(files(entry, suffix));
+            } else if (entry.toString().endsWith(suffix)) {
+                found.add(entry);
+            }
         }
+        return found;
     }
 
     @Test
@@ -87,17 +96,12 @@ class TidyTest {
     @Test
     void linksInDocumentsLeadSomewhere() throws IOException {
         List<String> broken = new ArrayList<>();
-        try (Stream<Path> all = Files.walk(ROOT)) {
-            for (Path page : all.filter(path -> path.toString().endsWith(".md"))
-                    .filter(path -> !path.toString().contains("node_modules")
-                            && !path.toString().contains("/target/"))
-                    .toList()) {
-                var links = java.util.regex.Pattern.compile("\\]\\(([^)#:]+)\\)")
-                        .matcher(Files.readString(page, StandardCharsets.UTF_8));
-                while (links.find()) {
-                    if (!Files.exists(page.resolveSibling(links.group(1)))) {
-                        broken.add(ROOT.relativize(page) + " → " + links.group(1));
-                    }
+        for (Path page : files(ROOT, ".md")) {
+            var links = java.util.regex.Pattern.compile("\\]\\(([^)#:]+)\\)")
+                    .matcher(Files.readString(page, StandardCharsets.UTF_8));
+            while (links.find()) {
+                if (!Files.exists(page.resolveSibling(links.group(1)))) {
+                    broken.add(ROOT.relativize(page) + " → " + links.group(1));
                 }
             }
         }

@@ -22,6 +22,10 @@ import java.util.function.Predicate;
 public final class ChildProcess implements AutoCloseable {
     private static final long START_SECONDS = 60;
     private static final long END_SECONDS = 30;
+    private static final int MAX_FORKS = 6;
+    private static final int PORTS_PER_FORK = 2_000;
+
+    private static int nextPort = (int) (ProcessHandle.current().pid() * 97 % PORTS_PER_FORK);
 
     private final Process process;
     private final Thread reading;
@@ -185,10 +189,18 @@ public final class ChildProcess implements AutoCloseable {
         kill();
     }
 
-    /** A run of free ports, below those that systems give to whoever asks for any; somebody else could take them. */
-    public static int freePorts(int count) {
-        for (int attempt = 0; attempt < 50; attempt++) {
-            int first = 20_000 + (int) ((ProcessHandle.current().pid() * 97 + System.nanoTime() / 1000) % 12_000);
+    /**
+     * Returns the first of consecutive free ports below the ephemeral range, so that a stopped server finds its port free
+     * again. Each Surefire fork has its own range and uses it in rotation.
+     */
+    public static synchronized int freePorts(int count) {
+        int base = 20_000 + Integer.getInteger("ostraka.fork", 0) % MAX_FORKS * PORTS_PER_FORK;
+        for (int attempt = 0; attempt < 200; attempt++) {
+            if (nextPort + count > PORTS_PER_FORK) {
+                nextPort = 0;
+            }
+            int first = base + nextPort;
+            nextPort += count;
             if (areFree(first, count)) {
                 return first;
             }

@@ -75,7 +75,7 @@ public final class Clients {
             builder.environment()
                     .put(
                             "HOME",
-                            Files.createDirectories(Path.of("target/home"))
+                            Files.createDirectories(Path.of("target", "home" + Integer.getInteger("ostraka.fork", 0)))
                                     .toAbsolutePath()
                                     .toString());
             builder.directory(new File("."));

@@ -54,7 +54,7 @@ public final class ClusterByHand implements AutoCloseable {
     public List<String> waiting(MemberProcess.Kind kind, String name, int members) {
         sets.put(name, new ArrayList<>());
         for (int i = 0; i < members; i++) {
-            sets.get(name).add(start(kind, name, i, 0));
+            sets.get(name).add(start(kind, name, i, ChildProcess.freePorts(1)));
         }
         return members(name);
     }
@@ -148,7 +148,7 @@ public final class ClusterByHand implements AutoCloseable {
     /** Starts another config server that waits to be added to the replica set, and returns its address. */
     public String startSpareConfigServer() {
         List<MemberProcess> members = sets.get(CONFIG);
-        members.add(start(MemberProcess.Kind.CONFIG, CONFIG, members.size(), 0));
+        members.add(start(MemberProcess.Kind.CONFIG, CONFIG, members.size(), ChildProcess.freePorts(1)));
         return members.getLast().address();
     }
 }

@@ -1,0 +1,32 @@
+package io.ostraka.query;
+
+import net.jqwik.api.lifecycle.AroundPropertyHook;
+import net.jqwik.api.lifecycle.PropagationMode;
+import net.jqwik.api.lifecycle.PropertyAttributes;
+import net.jqwik.api.lifecycle.PropertyExecutionResult;
+import net.jqwik.api.lifecycle.PropertyExecutor;
+import net.jqwik.api.lifecycle.PropertyLifecycleContext;
+
+/** Runs a fifth of each property's tries, but at least 40, outside the long suite. Registered as a service. */
+public final class ReducedTries implements AroundPropertyHook {
+    private static final int DIVISOR = 5;
+    private static final int MIN_TRIES = 40;
+
+    @Override
+    public PropagationMode propagateTo() {
+        return PropagationMode.ALL_DESCENDANTS;
+    }
+
+    @Override
+    public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property)
+            throws Throwable {
+        if (!Boolean.getBoolean("ostraka.long")) {
+            PropertyAttributes attributes = context.attributes();
+            attributes
+                    .tries()
+                    .filter(tries -> tries > MIN_TRIES)
+                    .ifPresent(tries -> attributes.setTries(Math.max(MIN_TRIES, tries / DIVISOR)));
+        }
+        return property.execute();
+    }
+}
