@@ -1,11 +1,11 @@
 package io.ostraka.router;
 
 import io.ostraka.command.admin.ProcessInfo;
-import io.ostraka.command.admin.SimpleCommand;
 import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.dispatch.Admission;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.command.dispatch.Dispatcher;
 import io.ostraka.command.dispatch.Fields;
@@ -215,19 +215,19 @@ final class FakeCluster implements AutoCloseable {
     private List<Command<?>> config() {
         CommandRequirements read = CommandRequirements.internal(CommandRequirements.Kind.READ);
         return List.of(
-                new SimpleCommand("_configsvrGetRouting", read, (fields, _) -> routing(fields)),
-                new SimpleCommand("_configsvrGetDatabase", read, (fields, _) -> database(fields.ownString())),
-                new SimpleCommand("_configsvrCreateDatabase", read, (fields, _) -> {
+                CommandSpec.of("_configsvrGetRouting", read).handle((fields, _) -> routing(fields)),
+                CommandSpec.of("_configsvrGetDatabase", read).handle((fields, _) -> database(fields.ownString())),
+                CommandSpec.of("_configsvrCreateDatabase", read).handle((fields, _) -> {
                     databases.add(fields.ownString());
                     return database(fields.ownString());
                 }),
-                new SimpleCommand("_configsvrGetShards", read, (_, _) -> {
+                CommandSpec.of("_configsvrGetShards", read).handle((_, _) -> {
                     BsonArray rows = new BsonArray();
                     shards.values().forEach(shard -> rows.add(shard.row()));
                     return new BsonDocument("shards", rows);
                 }),
-                new SimpleCommand("_configsvrRouterPing", read, (_, _) -> new BsonDocument()),
-                new SimpleCommand("split", read, (fields, _) -> new BsonDocument("seen", fields.own())));
+                CommandSpec.of("_configsvrRouterPing", read).handle((_, _) -> new BsonDocument()),
+                CommandSpec.of("split", read).handle((fields, _) -> new BsonDocument("seen", fields.own())));
     }
 
     private BsonDocument database(String name) {

@@ -1,13 +1,12 @@
 package io.ostraka.bench.micro;
 
-import io.ostraka.command.admin.SimpleCommand;
 import io.ostraka.command.dispatch.Admission;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.command.dispatch.Dispatcher;
 import io.ostraka.command.dispatch.SlowOperations;
 import io.ostraka.command.dispatch.UserDirectory;
 import io.ostraka.command.session.Sessions;
+import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.HybridClock;
@@ -48,7 +47,7 @@ public class WireBench {
     private final Message ping = message("{ping: 1, " + LSID + ", $db: 'admin'}");
     private final Client client = new Client(1, "127.0.0.1:1", Optional.empty(), User.NOBODY, false);
     private final Dispatcher dispatcher = new Dispatcher(
-            CommandTable.of(new SimpleCommand("ping", CommandRequirements.NOTHING, (_, _) -> new BsonDocument())),
+            CommandTable.of(DiagnosticSpecs.PING.handle((_, _) -> new BsonDocument())),
             UserDirectory.OPEN,
             new HybridClock(Clock.SYSTEM),
             Clock.SYSTEM,

@@ -4,11 +4,11 @@ import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.cursor.GetMoreCommand;
 import io.ostraka.command.cursor.KillCursorsCommand;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.command.dispatch.OpCounters;
 import io.ostraka.command.dispatch.SlowOperations;
 import io.ostraka.command.session.SessionTerminator;
+import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
@@ -95,9 +95,7 @@ public final class CommonCommands {
     public static List<Command<?>> ofOperations(Parts parts) {
         List<Command<?>> all = new ArrayList<>(
                 new OperationCommands(currentOperations(parts), parts.operations(), parts.filters()).all());
-        all.add(new SimpleCommand(
-                "top",
-                CommandRequirements.admin("top", CommandRequirements.Kind.STATELESS),
+        all.add(DiagnosticSpecs.TOP.handle(
                 (_, _) -> parts.counters().get().usage().toBson()));
         return List.copyOf(all);
     }

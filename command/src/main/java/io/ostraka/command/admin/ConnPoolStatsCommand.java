@@ -1,7 +1,7 @@
 package io.ostraka.command.admin;
 
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.wire.client.ClusterClient;
 import java.util.Map;
@@ -30,10 +30,7 @@ public final class ConnPoolStatsCommand {
 
     /** Creates the command; {@code replicaSets} describes the known replica sets by name. */
     public static Command<?> of(ClusterClient client, Function<Operation, BsonDocument> replicaSets) {
-        return new SimpleCommand(
-                "connPoolStats",
-                CommandRequirements.cluster("connPoolStats", CommandRequirements.Kind.STATELESS),
-                (_, operation) -> stats(client, replicaSets.apply(operation)));
+        return DiagnosticSpecs.CONN_POOL_STATS.handle((_, operation) -> stats(client, replicaSets.apply(operation)));
     }
 
     private static BsonDocument stats(ClusterClient client, BsonDocument replicaSets) {

@@ -3,8 +3,8 @@ package io.ostraka.command.admin;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.AdminSpecs;
 import io.ostraka.wire.client.ClusterClient;
 import java.util.List;
 import org.bson.BsonArray;
@@ -21,13 +21,10 @@ public final class DropConnectionsCommand {
     private DropConnectionsCommand() {}
 
     public static Command<?> of(ClusterClient client) {
-        return new SimpleCommand(
-                "dropConnections",
-                CommandRequirements.admin("dropConnections", CommandRequirements.Kind.CONTROL),
-                (fields, _) -> {
-                    client.drop(addresses(fields));
-                    return new BsonDocument();
-                });
+        return AdminSpecs.DROP_CONNECTIONS.handle((fields, _) -> {
+            client.drop(addresses(fields));
+            return new BsonDocument();
+        });
     }
 
     private static List<String> addresses(Fields fields) {

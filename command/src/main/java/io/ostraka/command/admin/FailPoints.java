@@ -2,10 +2,10 @@ package io.ostraka.command.admin;
 
 import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.RetryLabels;
+import io.ostraka.command.spec.AdminSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -61,10 +61,7 @@ public final class FailPoints {
 
     /** Returns the {@code configureFailPoint} command. */
     public Command<?> command() {
-        return new SimpleCommand(
-                "configureFailPoint",
-                CommandRequirements.admin("configureFailPoint", CommandRequirements.Kind.CONTROL),
-                (fields, _) -> configure(fields));
+        return AdminSpecs.CONFIGURE_FAIL_POINT.handle((fields, _) -> configure(fields));
     }
 
     private BsonDocument configure(Fields fields) {

@@ -5,11 +5,11 @@ import static io.ostraka.core.error.ErrorCode.HELLO_AWAIT_WITHOUT_TOPOLOGY_VERSI
 import static io.ostraka.core.error.ErrorCode.HELLO_TOPOLOGY_VERSION_WITHOUT_AWAIT;
 import static io.ostraka.core.error.ErrorCode.IDL_FAILED_TO_PARSE;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.RequestLimits;
 import io.ostraka.command.session.Sessions;
+import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
@@ -36,7 +36,7 @@ import org.bson.types.ObjectId;
  * Given the current topology version, it waits for a change or for {@code maxAwaitTimeMS}. The connection handles
  * streaming.
  */
-final class HelloCommand implements Command<HelloCommand.Request> {
+final class HelloCommand extends DeclaredCommand<HelloCommand.Request> {
     private static final long LONGEST_WAIT_MILLIS = 600_000;
 
     /** The arguments; {@code await} is present for an awaitable hello. */
@@ -51,6 +51,7 @@ final class HelloCommand implements Command<HelloCommand.Request> {
     private final Clock clock;
 
     HelloCommand(boolean legacy, Role role, Topology topology, Sessions sessions, Clock clock) {
+        super((legacy ? DiagnosticSpecs.IS_MASTER : DiagnosticSpecs.HELLO).withParser(HelloCommand::parseRequest));
         this.legacy = legacy;
         this.role = role;
         this.topology = topology;
@@ -58,23 +59,7 @@ final class HelloCommand implements Command<HelloCommand.Request> {
         this.clock = clock;
     }
 
-    @Override
-    public String name() {
-        return legacy ? "isMaster" : "hello";
-    }
-
-    @Override
-    public List<String> aliases() {
-        return legacy ? List.of("ismaster") : List.of();
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.NOTHING;
-    }
-
-    @Override
-    public Request parse(Fields fields) {
+    private static Request parseRequest(Fields fields) {
         fields.ignoreUnknown(); // newer clients introduce themselves with fields not known here
         return new Request(fields.bool("helloOk", false), fields.array("compression"), await(fields));
     }

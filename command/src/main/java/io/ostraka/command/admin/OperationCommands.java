@@ -3,8 +3,9 @@ package io.ostraka.command.admin;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.AdminSpecs;
+import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -44,17 +45,11 @@ final class OperationCommands {
     }
 
     Command<?> currentOp() {
-        return new SimpleCommand(
-                "currentOp",
-                CommandRequirements.admin("inprog", CommandRequirements.Kind.CONTROL),
-                (fields, _) -> inProgress(fields));
+        return DiagnosticSpecs.CURRENT_OP.handle((fields, _) -> inProgress(fields));
     }
 
     Command<?> killOp() {
-        return new SimpleCommand(
-                "killOp",
-                CommandRequirements.admin("killop", CommandRequirements.Kind.CONTROL),
-                (fields, _) -> kill(fields));
+        return AdminSpecs.KILL_OP.handle((fields, _) -> kill(fields));
     }
 
     private BsonDocument inProgress(Fields fields) {

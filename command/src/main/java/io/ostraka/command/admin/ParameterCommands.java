@@ -3,8 +3,8 @@ package io.ostraka.command.admin;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.AdminSpecs;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import java.util.ArrayList;
@@ -31,14 +31,8 @@ final class ParameterCommands {
 
     List<Command<?>> all() {
         return List.of(
-                new SimpleCommand(
-                        "getParameter",
-                        CommandRequirements.admin("getParameter", CommandRequirements.Kind.STATELESS),
-                        (fields, _) -> get(fields)),
-                new SimpleCommand(
-                        "setParameter",
-                        CommandRequirements.admin("setParameter", CommandRequirements.Kind.CONTROL),
-                        (fields, _) -> set(fields)));
+                AdminSpecs.GET_PARAMETER.handle((fields, _) -> get(fields)),
+                AdminSpecs.SET_PARAMETER.handle((fields, _) -> set(fields)));
     }
 
     private BsonDocument get(Fields fields) {

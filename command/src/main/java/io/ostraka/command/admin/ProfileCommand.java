@@ -4,11 +4,11 @@ import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.ProfileSettings;
 import io.ostraka.command.dispatch.SlowOperations;
+import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import java.util.Optional;
@@ -32,7 +32,7 @@ import org.bson.BsonValue;
  *
  * A router's level is always 0.
  */
-final class ProfileCommand implements Command<ProfileCommand.Request> {
+final class ProfileCommand extends DeclaredCommand<ProfileCommand.Request> {
     /** The arguments. A level of -1 or an absent filter changes nothing; an empty filter removes it. */
     record Request(
             String database, int level, OptionalLong slowms, OptionalDouble sampleRate, Optional<RawDocument> filter) {}
@@ -46,22 +46,12 @@ final class ProfileCommand implements Command<ProfileCommand.Request> {
     private final Function<RawDocument, Predicate<RawDocument>> filters;
 
     ProfileCommand(SlowOperations slow, Function<RawDocument, Predicate<RawDocument>> filters) {
+        super(DiagnosticSpecs.PROFILE.withParser(ProfileCommand::parseRequest));
         this.slow = slow;
         this.filters = filters;
     }
 
-    @Override
-    public String name() {
-        return "profile";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.database("enableProfiler", CommandRequirements.Kind.CONTROL);
-    }
-
-    @Override
-    public Request parse(Fields fields) {
+    private static Request parseRequest(Fields fields) {
         long level = fields.own().isNumber() ? fields.own().asNumber().longValue() : Long.MIN_VALUE;
         if (level < -1 || level > LEVELS) {
             throw BAD_VALUE.because("BSON field 'profile.profile' value must be -1, 0, 1 or 2");

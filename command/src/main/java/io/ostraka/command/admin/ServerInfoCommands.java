@@ -7,6 +7,8 @@ import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.StableApi;
+import io.ostraka.command.spec.AdminSpecs;
+import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.wire.common.ProcessHooks;
@@ -23,9 +25,6 @@ import org.bson.BsonString;
 
 /** Commands that describe the server process. */
 final class ServerInfoCommands {
-    private static final CommandRequirements ANYBODY = CommandRequirements.NOTHING;
-    private static final CommandRequirements ADMIN =
-            CommandRequirements.admin("serverStatus", CommandRequirements.Kind.STATELESS);
 
     private final ProcessInfo process;
     private final Clock clock;
@@ -44,35 +43,20 @@ final class ServerInfoCommands {
 
     List<Command<?>> all() {
         return List.of(
-                new SimpleCommand("buildInfo", List.of("buildinfo"), ANYBODY, (_, _) -> buildInfo()),
-                new SimpleCommand("connectionStatus", ANYBODY, (fields, _) -> connectionStatus(fields)),
-                new SimpleCommand("features", ANYBODY, (_, _) -> new BsonDocument("js", BsonBoolean.FALSE)),
-                new SimpleCommand("getCmdLineOpts", ADMIN, (_, _) -> commandLine()),
-                new SimpleCommand("getFreeMonitoringStatus", ADMIN, (_, _) -> text("state", "disabled")),
-                new SimpleCommand("getLog", ADMIN, (fields, _) -> recentLog(fields)),
-                new SimpleCommand(
-                        "hostInfo",
-                        CommandRequirements.cluster("hostInfo", CommandRequirements.Kind.STATELESS),
-                        (_, _) -> hostInfo()),
-                new SimpleCommand("listCommands", ANYBODY, (_, _) -> listCommands()),
-                new SimpleCommand(
-                        "logRotate",
-                        CommandRequirements.admin("logRotate", CommandRequirements.Kind.CONTROL),
-                        (_, _) -> rotate()),
-                new SimpleCommand("ping", ANYBODY, (_, _) -> new BsonDocument()),
-                new SimpleCommand(
-                        "rolesInfo",
-                        CommandRequirements.database("viewRole", CommandRequirements.Kind.STATELESS),
-                        (_, _) -> none("roles")),
-                new SimpleCommand(
-                        "shutdown",
-                        CommandRequirements.admin("shutdown", CommandRequirements.Kind.CONTROL),
-                        (fields, _) -> shutdown(fields)),
-                new SimpleCommand(
-                        "usersInfo",
-                        CommandRequirements.database("viewUser", CommandRequirements.Kind.STATELESS),
-                        (_, _) -> none("users")),
-                new SimpleCommand("whatsmyuri", ANYBODY, (_, operation) -> whoAmI(operation)));
+                DiagnosticSpecs.BUILD_INFO.handle((_, _) -> buildInfo()),
+                DiagnosticSpecs.CONNECTION_STATUS.handle((fields, _) -> connectionStatus(fields)),
+                DiagnosticSpecs.FEATURES.handle((_, _) -> new BsonDocument("js", BsonBoolean.FALSE)),
+                DiagnosticSpecs.GET_CMD_LINE_OPTS.handle((_, _) -> commandLine()),
+                DiagnosticSpecs.GET_FREE_MONITORING_STATUS.handle((_, _) -> text("state", "disabled")),
+                DiagnosticSpecs.GET_LOG.handle((fields, _) -> recentLog(fields)),
+                DiagnosticSpecs.HOST_INFO.handle((_, _) -> hostInfo()),
+                DiagnosticSpecs.LIST_COMMANDS.handle((_, _) -> listCommands()),
+                AdminSpecs.LOG_ROTATE.handle((_, _) -> rotate()),
+                DiagnosticSpecs.PING.handle((_, _) -> new BsonDocument()),
+                AdminSpecs.ROLES_INFO.handle((_, _) -> none("roles")),
+                AdminSpecs.SHUTDOWN.handle((fields, _) -> shutdown(fields)),
+                AdminSpecs.USERS_INFO.handle((_, _) -> none("users")),
+                DiagnosticSpecs.WHATSMYURI.handle((_, operation) -> whoAmI(operation)));
     }
 
     private static BsonDocument text(String name, String value) {

@@ -1,8 +1,8 @@
 package io.ostraka.command.admin;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -26,7 +26,7 @@ import org.bson.BsonValue;
  *
  * A section named with zero or false is left out. Unknown names are ignored.
  */
-final class ServerStatusCommand implements Command<ServerStatusCommand.Request> {
+final class ServerStatusCommand extends DeclaredCommand<ServerStatusCommand.Request> {
     record Request(java.util.Set<String> left) {}
 
     private final ProcessInfo process;
@@ -34,23 +34,13 @@ final class ServerStatusCommand implements Command<ServerStatusCommand.Request> 
     private final Map<String, Supplier<? extends BsonValue>> sections;
 
     ServerStatusCommand(ProcessInfo process, Clock clock, Map<String, Supplier<? extends BsonValue>> sections) {
+        super(DiagnosticSpecs.SERVER_STATUS.withParser(ServerStatusCommand::parseRequest));
         this.process = process;
         this.clock = clock;
         this.sections = new LinkedHashMap<>(sections);
     }
 
-    @Override
-    public String name() {
-        return "serverStatus";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.cluster("serverStatus", CommandRequirements.Kind.STATELESS);
-    }
-
-    @Override
-    public Request parse(Fields fields) {
+    private static Request parseRequest(Fields fields) {
         fields.ignoreUnknown();
         java.util.Set<String> left = new java.util.HashSet<>();
         RawCursor cursor = fields.body().cursor();

@@ -3,9 +3,9 @@ package io.ostraka.command.admin;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.session.SessionTerminator;
+import io.ostraka.command.spec.SessionSpecs;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -45,17 +45,13 @@ final class SessionCommands {
     }
 
     List<Command<?>> all() {
-        CommandRequirements anybody = new CommandRequirements(
-                "none", CommandRequirements.Scope.NONE, false, false, CommandRequirements.Kind.CONTROL);
-        CommandRequirements killer = new CommandRequirements(
-                "killAnySession", CommandRequirements.Scope.CLUSTER, false, false, CommandRequirements.Kind.CONTROL);
         return List.of(
-                new SimpleCommand("startSession", anybody, (_, _) -> start()),
-                new SimpleCommand("refreshSessions", anybody, (fields, _) -> each(fields, ends.sessions()::used)),
-                new SimpleCommand("endSessions", anybody, (fields, _) -> each(fields, ends::end)),
-                new SimpleCommand("killSessions", killer, this::kill),
-                new SimpleCommand("killAllSessions", killer, this::killAll),
-                new SimpleCommand("killAllSessionsByPattern", killer, this::killByPattern));
+                SessionSpecs.START_SESSION.handle((_, _) -> start()),
+                SessionSpecs.REFRESH_SESSIONS.handle((fields, _) -> each(fields, ends.sessions()::used)),
+                SessionSpecs.END_SESSIONS.handle((fields, _) -> each(fields, ends::end)),
+                SessionSpecs.KILL_SESSIONS.handle(this::kill),
+                SessionSpecs.KILL_ALL_SESSIONS.handle(this::killAll),
+                SessionSpecs.KILL_ALL_SESSIONS_BY_PATTERN.handle(this::killByPattern));
     }
 
     private BsonDocument start() {

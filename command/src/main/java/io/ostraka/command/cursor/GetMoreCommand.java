@@ -1,8 +1,8 @@
 package io.ostraka.command.cursor;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import java.util.OptionalInt;
@@ -16,28 +16,17 @@ import org.bson.BsonValue;
  *
  * Without a batch size, as much as fits into 16 MB.
  */
-public final class GetMoreCommand implements Command<GetMoreCommand.Request> {
+public final class GetMoreCommand extends DeclaredCommand<GetMoreCommand.Request> {
     public record Request(long id, String namespace, OptionalInt batchSize) {}
 
     private final CursorRegistry cursors;
 
     public GetMoreCommand(CursorRegistry cursors) {
+        super(CrudSpecs.GET_MORE.withParser(GetMoreCommand::parseRequest));
         this.cursors = cursors;
     }
 
-    @Override
-    public String name() {
-        return "getMore";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return new CommandRequirements(
-                "find", CommandRequirements.Scope.DATABASE, false, false, CommandRequirements.Kind.READ);
-    }
-
-    @Override
-    public Request parse(Fields fields) {
+    private static Request parseRequest(Fields fields) {
         BsonValue id = fields.own();
         if (!(id instanceof BsonInt64)) {
             throw io.ostraka.core.error.ErrorCode.TYPE_MISMATCH.because(

@@ -3,9 +3,9 @@ package io.ostraka.command.cursor;
 import static io.ostraka.core.error.ErrorCode.IDL_FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import java.util.List;
@@ -20,29 +20,18 @@ import org.bson.BsonValue;
  * <pre>{ killCursors: name, cursors: [long, …] }
  *   →  { cursorsKilled, cursorsNotFound, cursorsAlive, cursorsUnknown }</pre>
  */
-public final class KillCursorsCommand implements Command<KillCursorsCommand.Request> {
+public final class KillCursorsCommand extends DeclaredCommand<KillCursorsCommand.Request> {
     /** @param ids the cursors' ids, at least one */
     public record Request(String namespace, List<Long> ids) {}
 
     private final CursorRegistry cursors;
 
     public KillCursorsCommand(CursorRegistry cursors) {
+        super(CrudSpecs.KILL_CURSORS.withParser(KillCursorsCommand::parseRequest));
         this.cursors = cursors;
     }
 
-    @Override
-    public String name() {
-        return "killCursors";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return new CommandRequirements(
-                "killCursors", CommandRequirements.Scope.COLLECTION, false, false, CommandRequirements.Kind.CONTROL);
-    }
-
-    @Override
-    public Request parse(Fields fields) {
+    private static Request parseRequest(Fields fields) {
         if (!fields.has("cursors")) {
             throw IDL_FAILED_TO_PARSE.because("BSON field 'killCursors.cursors' is missing but a required field");
         }

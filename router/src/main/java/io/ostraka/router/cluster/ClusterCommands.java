@@ -2,8 +2,8 @@ package io.ostraka.router.cluster;
 
 import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements.Kind;
-import io.ostraka.router.cluster.Passed.About;
+import io.ostraka.command.spec.ShardingSpecs;
+import io.ostraka.router.cluster.ForwardedCommand.Target;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.RulesOfCluster;
 import io.ostraka.wire.client.ClusterClient;
@@ -21,47 +21,48 @@ public final class ClusterCommands {
             ClusterConcerns concerns,
             RulesOfCluster settings) {
         List<Command<?>> all = new ArrayList<>(List.of(
-                new Passed(services, "abortMoveCollection", About.COLLECTION, Kind.WRITE, true),
-                new Passed(services, "abortReshardCollection", About.COLLECTION, Kind.WRITE, true),
-                new Passed(services, "abortUnshardCollection", About.COLLECTION, Kind.WRITE, true),
-                new Passed(services, "addShard", About.SOMETHING_ELSE, Kind.WRITE, true),
-                new Passed(services, "addShardToZone", About.SOMETHING_ELSE, Kind.WRITE, true),
-                new Passed(services, "balancerCollectionStatus", About.COLLECTION, Kind.READ, true),
-                new Passed(services, "balancerStart", About.SOMETHING_ELSE, Kind.CONTROL, true),
-                new Passed(services, "balancerStatus", About.SOMETHING_ELSE, Kind.READ, true),
-                new Passed(services, "balancerStop", About.SOMETHING_ELSE, Kind.CONTROL, true),
-                new Passed(services, "cleanupReshardCollection", About.COLLECTION, Kind.WRITE, true),
-                new Passed(services, "clearJumboFlag", About.ITS_CHUNKS, Kind.WRITE, true),
-                new Passed(services, "commitReshardCollection", About.COLLECTION, Kind.WRITE, true),
-                new Passed(services, "commitShardRemoval", About.SOMETHING_ELSE, Kind.WRITE, true),
-                new Passed(services, "configureCollectionBalancing", About.ITS_CHUNKS, Kind.WRITE, true),
-                new Passed(services, "enableSharding", About.SOMETHING_ELSE, Kind.WRITE, true),
-                new Passed(
-                        services, "getTransitionToDedicatedConfigServerStatus", About.SOMETHING_ELSE, Kind.READ, true),
-                new Passed(services, "getShardMap", About.SOMETHING_ELSE, Kind.READ, true),
-                new Passed(services, "listShards", About.SOMETHING_ELSE, Kind.READ, true),
-                new Passed(services, "mergeAllChunksOnShard", About.ITS_CHUNKS, Kind.WRITE, true),
-                new Passed(services, "mergeChunks", About.ITS_CHUNKS, Kind.WRITE, false),
-                new Passed(services, "moveChunk", About.COLLECTION, Kind.WRITE, false),
-                new Passed(services, "moveCollection", About.COLLECTION, Kind.WRITE, true),
-                new Passed(services, "untrackUnshardedCollection", About.COLLECTION, Kind.WRITE, true),
-                new Passed(services, "movePrimary", About.SOMETHING_ELSE, Kind.WRITE, true),
-                new Passed(services, "moveRange", About.COLLECTION, Kind.WRITE, false),
-                new Passed(services, "refineCollectionShardKey", About.COLLECTION, Kind.WRITE, true),
-                new Passed(services, "removeShard", About.SOMETHING_ELSE, Kind.WRITE, true),
-                new Passed(services, "removeShardFromZone", About.SOMETHING_ELSE, Kind.WRITE, true),
-                new Passed(services, "reshardCollection", About.COLLECTION, Kind.WRITE, true),
-                new Passed(services, "setAllowMigrations", About.ITS_CHUNKS, Kind.WRITE, true),
-                new Passed(services, "setShardKey", About.COLLECTION, Kind.WRITE, true),
-                new Passed(services, "shardCollection", About.COLLECTION, Kind.WRITE, true),
-                new Passed(services, "shardDrainingStatus", About.SOMETHING_ELSE, Kind.READ, true),
-                new Passed(services, "split", About.ITS_CHUNKS, Kind.WRITE, false),
-                new Passed(services, "startShardDraining", About.SOMETHING_ELSE, Kind.WRITE, true),
-                new Passed(services, "stopShardDraining", About.SOMETHING_ELSE, Kind.WRITE, true),
-                new Passed(services, "transitionFromDedicatedConfigServer", About.SOMETHING_ELSE, Kind.WRITE, true),
-                new Passed(services, "transitionToDedicatedConfigServer", About.SOMETHING_ELSE, Kind.WRITE, true),
-                new Passed(services, "unshardCollection", About.COLLECTION, Kind.WRITE, true),
-                new Passed(services, "updateZoneKeyRange", About.ITS_CHUNKS, Kind.WRITE, true)));
+                new ForwardedCommand(services, ShardingSpecs.ABORT_MOVE_COLLECTION, Target.COLLECTION, true),
+                new ForwardedCommand(services, ShardingSpecs.ABORT_RESHARD_COLLECTION, Target.COLLECTION, true),
+                new ForwardedCommand(services, ShardingSpecs.ABORT_UNSHARD_COLLECTION, Target.COLLECTION, true),
+                new ForwardedCommand(services, ShardingSpecs.ADD_SHARD, Target.OTHER, true),
+                new ForwardedCommand(services, ShardingSpecs.ADD_SHARD_TO_ZONE, Target.OTHER, true),
+                new ForwardedCommand(services, ShardingSpecs.BALANCER_COLLECTION_STATUS, Target.COLLECTION, true),
+                new ForwardedCommand(services, ShardingSpecs.BALANCER_START, Target.OTHER, true),
+                new ForwardedCommand(services, ShardingSpecs.BALANCER_STATUS, Target.OTHER, true),
+                new ForwardedCommand(services, ShardingSpecs.BALANCER_STOP, Target.OTHER, true),
+                new ForwardedCommand(services, ShardingSpecs.CLEANUP_RESHARD_COLLECTION, Target.COLLECTION, true),
+                new ForwardedCommand(services, ShardingSpecs.CLEAR_JUMBO_FLAG, Target.CHUNKS, true),
+                new ForwardedCommand(services, ShardingSpecs.COMMIT_RESHARD_COLLECTION, Target.COLLECTION, true),
+                new ForwardedCommand(services, ShardingSpecs.COMMIT_SHARD_REMOVAL, Target.OTHER, true),
+                new ForwardedCommand(services, ShardingSpecs.CONFIGURE_COLLECTION_BALANCING, Target.CHUNKS, true),
+                new ForwardedCommand(services, ShardingSpecs.ENABLE_SHARDING, Target.OTHER, true),
+                new ForwardedCommand(
+                        services, ShardingSpecs.GET_TRANSITION_TO_DEDICATED_CONFIG_SERVER_STATUS, Target.OTHER, true),
+                new ForwardedCommand(services, ShardingSpecs.GET_SHARD_MAP, Target.OTHER, true),
+                new ForwardedCommand(services, ShardingSpecs.LIST_SHARDS, Target.OTHER, true),
+                new ForwardedCommand(services, ShardingSpecs.MERGE_ALL_CHUNKS_ON_SHARD, Target.CHUNKS, true),
+                new ForwardedCommand(services, ShardingSpecs.MERGE_CHUNKS, Target.CHUNKS, false),
+                new ForwardedCommand(services, ShardingSpecs.MOVE_CHUNK, Target.COLLECTION, false),
+                new ForwardedCommand(services, ShardingSpecs.MOVE_COLLECTION, Target.COLLECTION, true),
+                new ForwardedCommand(services, ShardingSpecs.UNTRACK_UNSHARDED_COLLECTION, Target.COLLECTION, true),
+                new ForwardedCommand(services, ShardingSpecs.MOVE_PRIMARY, Target.OTHER, true),
+                new ForwardedCommand(services, ShardingSpecs.MOVE_RANGE, Target.COLLECTION, false),
+                new ForwardedCommand(services, ShardingSpecs.REFINE_COLLECTION_SHARD_KEY, Target.COLLECTION, true),
+                new ForwardedCommand(services, ShardingSpecs.REMOVE_SHARD, Target.OTHER, true),
+                new ForwardedCommand(services, ShardingSpecs.REMOVE_SHARD_FROM_ZONE, Target.OTHER, true),
+                new ForwardedCommand(services, ShardingSpecs.RESHARD_COLLECTION, Target.COLLECTION, true),
+                new ForwardedCommand(services, ShardingSpecs.SET_ALLOW_MIGRATIONS, Target.CHUNKS, true),
+                new ForwardedCommand(services, ShardingSpecs.SET_SHARD_KEY, Target.COLLECTION, true),
+                new ForwardedCommand(services, ShardingSpecs.SHARD_COLLECTION, Target.COLLECTION, true),
+                new ForwardedCommand(services, ShardingSpecs.SHARD_DRAINING_STATUS, Target.OTHER, true),
+                new ForwardedCommand(services, ShardingSpecs.SPLIT, Target.CHUNKS, false),
+                new ForwardedCommand(services, ShardingSpecs.START_SHARD_DRAINING, Target.OTHER, true),
+                new ForwardedCommand(services, ShardingSpecs.STOP_SHARD_DRAINING, Target.OTHER, true),
+                new ForwardedCommand(
+                        services, ShardingSpecs.TRANSITION_FROM_DEDICATED_CONFIG_SERVER, Target.OTHER, true),
+                new ForwardedCommand(services, ShardingSpecs.TRANSITION_TO_DEDICATED_CONFIG_SERVER, Target.OTHER, true),
+                new ForwardedCommand(services, ShardingSpecs.UNSHARD_COLLECTION, Target.COLLECTION, true),
+                new ForwardedCommand(services, ShardingSpecs.UPDATE_ZONE_KEY_RANGE, Target.CHUNKS, true)));
         all.addAll(new RouterCommands(services, client, process, concerns, settings).all());
         all.addAll(new OnAllPrimaries(services).all());
         return List.copyOf(all);

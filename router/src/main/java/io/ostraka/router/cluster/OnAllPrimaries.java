@@ -1,10 +1,10 @@
 package io.ostraka.router.cluster;
 
-import io.ostraka.command.admin.SimpleCommand;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.FeatureCompatibilityRequest;
+import io.ostraka.command.spec.AdminSpecs;
+import io.ostraka.command.spec.ReplicationSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -47,20 +47,11 @@ final class OnAllPrimaries {
 
     List<Command<?>> all() {
         return List.of(
-                new SimpleCommand(
-                        FeatureCompatibilityRequest.NAME,
-                        CommandRequirements.admin(FeatureCompatibilityRequest.NAME, CommandRequirements.Kind.CONTROL),
-                        this::upgradeFormat),
-                new SimpleCommand(
-                        "fsync", CommandRequirements.admin("fsync", CommandRequirements.Kind.CONTROL), this::fsync),
-                new SimpleCommand(
-                        "fsyncUnlock",
-                        CommandRequirements.admin("fsyncUnlock", CommandRequirements.Kind.CONTROL),
+                AdminSpecs.SET_FEATURE_COMPATIBILITY_VERSION.handle(this::upgradeFormat),
+                AdminSpecs.FSYNC.handle(this::fsync),
+                AdminSpecs.FSYNC_UNLOCK.handle(
                         (_, operation) -> new BsonDocument("all", everywhere(UNLOCK, false, operation))),
-                new SimpleCommand(
-                        "appendOplogNote",
-                        CommandRequirements.admin("appendOplogNote", CommandRequirements.Kind.WRITE),
-                        this::note));
+                ReplicationSpecs.APPEND_OPLOG_NOTE.handle(this::note));
     }
 
     /** The config servers come last, so their format version implies that every shard supports it. */

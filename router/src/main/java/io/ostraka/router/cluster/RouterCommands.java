@@ -8,10 +8,10 @@ import io.ostraka.command.admin.ClusterRules;
 import io.ostraka.command.admin.ConnPoolStatsCommand;
 import io.ostraka.command.admin.DropConnectionsCommand;
 import io.ostraka.command.admin.ProcessInfo;
-import io.ostraka.command.admin.SimpleCommand;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.AdminSpecs;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
@@ -83,52 +83,20 @@ final class RouterCommands {
         return List.of(
                 ConnPoolStatsCommand.of(client, this::sets),
                 DropConnectionsCommand.of(client),
-                new SimpleCommand(
-                        "flushRouterConfig",
-                        List.of("flushrouterconfig"),
-                        CommandRequirements.admin("flushRouterConfig", CommandRequirements.Kind.CONTROL),
-                        (fields, _) -> flush(fields)),
-                new SimpleCommand(
-                        "getDefaultRWConcern",
-                        CommandRequirements.admin("getDefaultRWConcern", CommandRequirements.Kind.STATELESS),
-                        this::showConcerns),
-                new SimpleCommand(
-                        "setDefaultRWConcern",
-                        CommandRequirements.admin("setDefaultRWConcern", CommandRequirements.Kind.WRITE),
-                        this::setConcerns),
-                new SimpleCommand(
-                        "setQuerySettings",
-                        CommandRequirements.admin("setQuerySettings", CommandRequirements.Kind.WRITE),
-                        this::changeSettings),
-                new SimpleCommand(
-                        "setClusterParameter",
-                        CommandRequirements.admin("setClusterParameter", CommandRequirements.Kind.WRITE),
-                        this::changeSettings),
-                new SimpleCommand(
-                        "getClusterParameter",
-                        CommandRequirements.admin("getClusterParameter", CommandRequirements.Kind.STATELESS),
+                ShardingSpecs.FLUSH_ROUTER_CONFIG.handle((fields, _) -> flush(fields)),
+                AdminSpecs.GET_DEFAULT_RW_CONCERN.handle(this::showConcerns),
+                AdminSpecs.SET_DEFAULT_RW_CONCERN.handle(this::setConcerns),
+                AdminSpecs.SET_QUERY_SETTINGS.handle(this::changeSettings),
+                AdminSpecs.SET_CLUSTER_PARAMETER.handle(this::changeSettings),
+                AdminSpecs.GET_CLUSTER_PARAMETER.handle(
                         (fields, operation) -> settings.read(operation).shown(fields.own())),
-                new SimpleCommand(
-                        "setUserWriteBlockMode",
-                        CommandRequirements.admin("setUserWriteBlockMode", CommandRequirements.Kind.WRITE),
-                        this::blockWrites),
-                new SimpleCommand(
-                        "removeQuerySettings",
-                        CommandRequirements.admin("removeQuerySettings", CommandRequirements.Kind.WRITE),
-                        this::changeSettings),
-                new SimpleCommand(
-                        "getShardVersion",
-                        CommandRequirements.admin("getShardVersion", CommandRequirements.Kind.READ),
-                        this::version),
-                new SimpleCommand(
-                        "getDatabaseVersion",
-                        CommandRequirements.admin("getDatabaseVersion", CommandRequirements.Kind.READ),
+                AdminSpecs.SET_USER_WRITE_BLOCK_MODE.handle(this::blockWrites),
+                AdminSpecs.REMOVE_QUERY_SETTINGS.handle(this::changeSettings),
+                ShardingSpecs.GET_SHARD_VERSION.handle(this::version),
+                ShardingSpecs.GET_DATABASE_VERSION.handle(
                         (fields, operation) -> databaseVersion(fields.ownString(), "dbVersion", operation)),
-                new SimpleCommand("isdbgrid", CommandRequirements.NOTHING, (_, _) -> isRouter()),
-                new SimpleCommand(
-                        "netstat",
-                        CommandRequirements.admin("netstat", CommandRequirements.Kind.STATELESS),
-                        (_, _) -> state()));
+                ShardingSpecs.ISDBGRID.handle((_, _) -> isRouter()),
+                ShardingSpecs.NETSTAT.handle((_, _) -> state()));
     }
 
     private BsonDocument showConcerns(Fields fields, Operation operation) {

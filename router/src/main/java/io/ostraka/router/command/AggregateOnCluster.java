@@ -5,10 +5,9 @@ import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.OpenCursor;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -43,7 +42,7 @@ import org.bson.BsonDocument;
  * {@code aggregate} on a cluster. One shard runs the whole pipeline; of several, each runs the first half and the second
  * runs here, on their documents merged by the order they come in.
  */
-final class AggregateOnCluster implements Command<AggregateRequest> {
+final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
     private final ClusterServices services;
     private final ConfigPassage config;
     private final OpenOnShards opener;
@@ -54,6 +53,7 @@ final class AggregateOnCluster implements Command<AggregateRequest> {
 
     AggregateOnCluster(
             ClusterServices services, OutsideDocuments outside, ExplainOnCluster explain, OutputOnCluster output) {
+        super(CrudSpecs.AGGREGATE);
         this.output = output;
         this.services = services;
         this.config = new ConfigPassage(services);
@@ -61,21 +61,6 @@ final class AggregateOnCluster implements Command<AggregateRequest> {
         this.outside = outside;
         this.explain = explain;
         this.watch = new WatchOnCluster(services, this::matching);
-    }
-
-    @Override
-    public String name() {
-        return "aggregate";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.read("find");
-    }
-
-    @Override
-    public AggregateRequest parse(Fields fields) {
-        return AggregateRequest.parse(fields);
     }
 
     @Override

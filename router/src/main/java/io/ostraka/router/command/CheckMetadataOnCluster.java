@@ -3,10 +3,10 @@ package io.ostraka.router.command;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.command.cursor.BatchReply;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.CatalogRequests.CheckMetadataRequest;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -35,7 +35,7 @@ import org.bson.BsonDocument;
  * Asked with 1 on {@code admin} of the whole cluster, on another database of that, with a name of one collection. The config servers
  * look at one database at a time, when the cursor comes to it.
  */
-final class CheckMetadataOnCluster implements Command<CheckMetadataOnCluster.Request> {
+final class CheckMetadataOnCluster extends DeclaredCommand<CheckMetadataOnCluster.Request> {
     /** @param check sent to the config servers once for each database */
     record Request(String database, Optional<String> collection, CheckMetadataRequest check, int firstBatch) {
         String namespace() {
@@ -46,21 +46,11 @@ final class CheckMetadataOnCluster implements Command<CheckMetadataOnCluster.Req
     private final ClusterServices services;
 
     CheckMetadataOnCluster(ClusterServices services) {
+        super(ShardingSpecs.CHECK_METADATA_CONSISTENCY.withParser(CheckMetadataOnCluster::parseRequest));
         this.services = services;
     }
 
-    @Override
-    public String name() {
-        return "checkMetadataConsistency";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.database("checkMetadataConsistency", CommandRequirements.Kind.READ);
-    }
-
-    @Override
-    public Request parse(Fields fields) {
+    private static Request parseRequest(Fields fields) {
         Optional<String> collection = fields.own().isNumber() ? Optional.empty() : Optional.of(fields.collection());
         CheckMetadataRequest check = new CheckMetadataRequest(
                 fields.database(),

@@ -14,6 +14,7 @@ import io.ostraka.command.request.CatalogRequests.ClusterRenameRequest;
 import io.ostraka.command.request.CollectionUuid;
 import io.ostraka.command.request.CreateRequest;
 import io.ostraka.command.request.RenameRequest;
+import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -65,33 +66,12 @@ final class CollectionCommands {
 
     List<Command<?>> all() {
         return List.of(
-                new Of<>("create", CommandRequirements.write("createCollection"), CreateRequest::parse, this::create),
-                new Of<>(
-                        "convertToCapped",
-                        CommandRequirements.write("convertToCapped"),
-                        CappedRequest::parseConversion,
-                        this::capped),
-                new Of<>(
-                        "cloneCollectionAsCapped",
-                        CommandRequirements.write("insert"),
-                        CappedRequest::parseClone,
-                        this::capped),
-                new Of<>("drop", CommandRequirements.write("dropCollection"), CollectionCommands::named, this::drop),
-                new Of<>(
-                        "dropDatabase",
-                        CommandRequirements.database("dropDatabase", CommandRequirements.Kind.WRITE),
-                        Fields::database,
-                        this::dropDatabase),
-                new Of<>(
-                        "renameCollection",
-                        CommandRequirements.admin("renameCollection", CommandRequirements.Kind.WRITE),
-                        RenameRequest::parse,
-                        this::rename));
-    }
-
-    private static Namespace named(Fields fields) {
-        CollectionUuid.parse(fields);
-        return new Namespace(fields.database(), fields.collection());
+                CatalogSpecs.CREATE.handleRaw(this::create),
+                CatalogSpecs.CONVERT_TO_CAPPED.handleRaw(this::capped),
+                CatalogSpecs.CLONE_COLLECTION_AS_CAPPED.handleRaw(this::capped),
+                CatalogSpecs.DROP.handleRaw(this::drop),
+                CatalogSpecs.DROP_DATABASE.withParser(Fields::database).handleRaw(this::dropDatabase),
+                CatalogSpecs.RENAME_COLLECTION.handleRaw(this::rename));
     }
 
     RawDocument create(CreateRequest request, Operation operation) {

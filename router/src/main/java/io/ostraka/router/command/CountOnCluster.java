@@ -1,10 +1,9 @@
 package io.ostraka.router.command;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.command.request.CountRequest;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -28,31 +27,17 @@ import org.bson.BsonValue;
  * {@code count} on a cluster: the sum of the shards' counts. Of several shards each counts up to skip and limit
  * together; what is skipped is taken off the sum here.
  */
-final class CountOnCluster implements Command<CountRequest> {
+final class CountOnCluster extends DeclaredCommand<CountRequest> {
     private final ClusterServices services;
     private final ConfigPassage config;
     private final AggregateOnCluster aggregate;
 
     /** @param aggregate reads views */
     CountOnCluster(ClusterServices services, AggregateOnCluster aggregate) {
+        super(CrudSpecs.COUNT);
         this.aggregate = aggregate;
         this.services = services;
         this.config = new ConfigPassage(services);
-    }
-
-    @Override
-    public String name() {
-        return "count";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.read("find");
-    }
-
-    @Override
-    public CountRequest parse(Fields fields) {
-        return CountRequest.parse(fields);
     }
 
     @Override

@@ -3,9 +3,9 @@ package io.ostraka.router.command;
 import io.ostraka.command.admin.CurrentOperations;
 import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.request.FileMd5Request;
 import io.ostraka.command.session.Sessions;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
@@ -40,11 +40,7 @@ public final class DataCommands {
         all.add(new CountOnCluster(services, aggregate));
         all.add(new DistinctOnCluster(services, aggregate));
         all.add(explain);
-        all.add(new CollectionCommands.Of<>(
-                "filemd5",
-                CommandRequirements.database("find", CommandRequirements.Kind.READ),
-                FileMd5Request::parse,
-                (request, operation) -> md5(request, aggregate, operation)));
+        all.add(CrudSpecs.FILEMD5.handleRaw((request, operation) -> md5(request, aggregate, operation)));
         all.add(new FindAndModifyOnCluster(services));
         all.add(new FindOnCluster(services, aggregate));
         all.addAll(new WriteCommands(services).all());

@@ -1,10 +1,9 @@
 package io.ostraka.router.command;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.command.request.DistinctRequest;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
@@ -21,31 +20,17 @@ import io.ostraka.router.target.Targeter;
 import java.util.List;
 
 /** {@code distinct} on a cluster: the union of the shards' values, each once, in the order of values. */
-final class DistinctOnCluster implements Command<DistinctRequest> {
+final class DistinctOnCluster extends DeclaredCommand<DistinctRequest> {
     private final ClusterServices services;
     private final ConfigPassage config;
     private final AggregateOnCluster aggregate;
 
     /** @param aggregate reads views */
     DistinctOnCluster(ClusterServices services, AggregateOnCluster aggregate) {
+        super(CrudSpecs.DISTINCT);
         this.aggregate = aggregate;
         this.services = services;
         this.config = new ConfigPassage(services);
-    }
-
-    @Override
-    public String name() {
-        return "distinct";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.read("find");
-    }
-
-    @Override
-    public DistinctRequest parse(Fields fields) {
-        return DistinctRequest.parse(fields);
     }
 
     @Override

@@ -4,8 +4,7 @@ import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW;
 
 import io.ostraka.command.admin.ProcessInfo;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.command.request.CountRequest;
@@ -15,6 +14,7 @@ import io.ostraka.command.request.ExplainRequest;
 import io.ostraka.command.request.FindAndModifyRequest;
 import io.ostraka.command.request.FindRequest;
 import io.ostraka.command.request.UpdateRequest;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -40,7 +40,7 @@ import java.util.Set;
  * {@code explain} on a cluster: which shards a command goes to, why it goes to all where it does, and what each would
  * do.
  */
-final class ExplainOnCluster implements Command<ExplainRequest> {
+final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
     /** A command made ready for explaining on shards. */
     private record Explained(
             Namespace namespace,
@@ -55,24 +55,10 @@ final class ExplainOnCluster implements Command<ExplainRequest> {
     private final ExplainReply replies;
 
     ExplainOnCluster(ClusterServices services, ProcessInfo process) {
+        super(CrudSpecs.EXPLAIN);
         this.services = services;
         this.config = new ConfigPassage(services);
         this.replies = new ExplainReply(services, process);
-    }
-
-    @Override
-    public String name() {
-        return "explain";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.database("find", CommandRequirements.Kind.READ);
-    }
-
-    @Override
-    public ExplainRequest parse(Fields fields) {
-        return ExplainRequest.parse(fields);
     }
 
     @Override

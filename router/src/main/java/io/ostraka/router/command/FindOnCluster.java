@@ -1,11 +1,10 @@
 package io.ostraka.router.command;
 
 import io.ostraka.command.cursor.BatchReply;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.command.request.FindRequest;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -41,7 +40,7 @@ import org.bson.BsonBoolean;
  * and, where the answers must be merged by a sort, without the projection, which may take away what is sorted by; it is
  * then done here.
  */
-final class FindOnCluster implements Command<FindRequest> {
+final class FindOnCluster extends DeclaredCommand<FindRequest> {
     private final ClusterServices services;
     private final ConfigPassage config;
     private final OpenOnShards opener;
@@ -49,25 +48,11 @@ final class FindOnCluster implements Command<FindRequest> {
 
     /** @param aggregate reads views */
     FindOnCluster(ClusterServices services, AggregateOnCluster aggregate) {
+        super(CrudSpecs.FIND);
         this.aggregate = aggregate;
         this.services = services;
         this.config = new ConfigPassage(services);
         this.opener = new OpenOnShards(services.gather(), services.shards(), services.threads(), services.clock());
-    }
-
-    @Override
-    public String name() {
-        return "find";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.read("find");
-    }
-
-    @Override
-    public FindRequest parse(Fields fields) {
-        return FindRequest.parse(fields);
     }
 
     @Override

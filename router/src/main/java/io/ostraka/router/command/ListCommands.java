@@ -2,9 +2,9 @@ package io.ostraka.router.command;
 
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.request.ListCollectionsRequest;
 import io.ostraka.command.request.ListDatabasesRequest;
+import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -52,16 +52,8 @@ final class ListCommands {
 
     List<Command<?>> all() {
         return List.of(
-                new CollectionCommands.Of<>(
-                        "listCollections",
-                        CommandRequirements.database("listCollections", CommandRequirements.Kind.READ),
-                        ListCollectionsRequest::parse,
-                        this::collections),
-                new CollectionCommands.Of<>(
-                        "listDatabases",
-                        CommandRequirements.admin("listDatabases", CommandRequirements.Kind.READ),
-                        ListDatabasesRequest::parse,
-                        this::databases));
+                CatalogSpecs.LIST_COLLECTIONS.handleRaw(this::collections),
+                CatalogSpecs.LIST_DATABASES.handleRaw(this::databases));
     }
 
     private RawDocument collections(ListCollectionsRequest request, Operation operation) {

@@ -3,10 +3,10 @@ package io.ostraka.router.command;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
-import io.ostraka.command.admin.SimpleCommand;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.AdminSpecs;
+import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -46,13 +46,7 @@ final class OperationsOnCluster {
     }
 
     List<Command<?>> all() {
-        return List.of(
-                new SimpleCommand(
-                        "currentOp",
-                        CommandRequirements.admin("inprog", CommandRequirements.Kind.CONTROL),
-                        this::inProgress),
-                new SimpleCommand(
-                        "killOp", CommandRequirements.admin("killop", CommandRequirements.Kind.CONTROL), this::kill));
+        return List.of(DiagnosticSpecs.CURRENT_OP.handle(this::inProgress), AdminSpecs.KILL_OP.handle(this::kill));
     }
 
     private BsonDocument inProgress(Fields fields, Operation operation) {

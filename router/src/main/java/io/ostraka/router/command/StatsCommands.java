@@ -3,9 +3,8 @@ package io.ostraka.router.command;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.request.ValidateMetadataRequest;
+import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -63,25 +62,16 @@ final class StatsCommands {
 
     List<Command<?>> all() {
         return List.of(
-                new CollectionCommands.Of<>(
-                        "collStats", CommandRequirements.read("collStats"), StatsCommands::named, this::ofCollection),
-                new CollectionCommands.Of<>(
-                        "dataSize",
-                        CommandRequirements.database("find", CommandRequirements.Kind.READ),
-                        fields -> Namespace.parse(fields.ignoreUnknown().ownString()),
-                        this::dataSize),
-                new CollectionCommands.Of<>(
-                        "dbStats",
-                        CommandRequirements.database("dbStats", CommandRequirements.Kind.READ),
-                        fields -> fields.ignoreUnknown().database(),
-                        this::ofDatabase),
-                new CollectionCommands.Of<>(
-                        "validateDBMetadata",
-                        CommandRequirements.database("validate", CommandRequirements.Kind.READ),
-                        ValidateMetadataRequest::parse,
-                        (_, operation) -> metadata(operation)),
-                new CollectionCommands.Of<>(
-                        "validate", CommandRequirements.read("validate"), StatsCommands::named, this::validate));
+                DiagnosticSpecs.COLL_STATS.withParser(StatsCommands::named).handleRaw(this::ofCollection),
+                DiagnosticSpecs.DATA_SIZE
+                        .withParser(
+                                fields -> Namespace.parse(fields.ignoreUnknown().ownString()))
+                        .handleRaw(this::dataSize),
+                DiagnosticSpecs.DB_STATS
+                        .withParser(fields -> fields.ignoreUnknown().database())
+                        .handleRaw(this::ofDatabase),
+                DiagnosticSpecs.VALIDATE_DB_METADATA.handleRaw((_, operation) -> metadata(operation)),
+                DiagnosticSpecs.VALIDATE.withParser(StatsCommands::named).handleRaw(this::validate));
     }
 
     /** What any shard says; of a collection on several of them they say the same. */

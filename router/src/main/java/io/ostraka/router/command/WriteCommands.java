@@ -2,7 +2,7 @@ package io.ostraka.router.command;
 
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.BulkWriteRequest;
 import io.ostraka.command.request.BulkWriteResults;
@@ -10,6 +10,7 @@ import io.ostraka.command.request.DeleteRequest;
 import io.ostraka.command.request.FindRequest;
 import io.ostraka.command.request.InsertRequest;
 import io.ostraka.command.request.UpdateRequest;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -59,20 +60,9 @@ final class WriteCommands {
         return new BatchWriter(services, namespace, statements, ordered, counts, operation).run();
     }
 
-    private final class Insert implements Command<InsertRequest> {
-        @Override
-        public String name() {
-            return "insert";
-        }
-
-        @Override
-        public CommandRequirements needs() {
-            return CommandRequirements.write("insert");
-        }
-
-        @Override
-        public InsertRequest parse(Fields fields) {
-            return InsertRequest.parse(fields);
+    private final class Insert extends DeclaredCommand<InsertRequest> {
+        Insert() {
+            super(CrudSpecs.INSERT);
         }
 
         @Override
@@ -97,20 +87,9 @@ final class WriteCommands {
         }
     }
 
-    private final class Update implements Command<UpdateRequest> {
-        @Override
-        public String name() {
-            return "update";
-        }
-
-        @Override
-        public CommandRequirements needs() {
-            return CommandRequirements.write("update");
-        }
-
-        @Override
-        public UpdateRequest parse(Fields fields) {
-            return UpdateRequest.parse(fields);
+    private final class Update extends DeclaredCommand<UpdateRequest> {
+        Update() {
+            super(CrudSpecs.UPDATE);
         }
 
         @Override
@@ -128,20 +107,9 @@ final class WriteCommands {
         }
     }
 
-    private final class Delete implements Command<DeleteRequest> {
-        @Override
-        public String name() {
-            return "delete";
-        }
-
-        @Override
-        public CommandRequirements needs() {
-            return CommandRequirements.write("remove");
-        }
-
-        @Override
-        public DeleteRequest parse(Fields fields) {
-            return DeleteRequest.parse(fields);
+    private final class Delete extends DeclaredCommand<DeleteRequest> {
+        Delete() {
+            super(CrudSpecs.DELETE);
         }
 
         @Override
@@ -159,24 +127,13 @@ final class WriteCommands {
         }
     }
 
-    private final class BulkWrite implements Command<BulkWriteRequest> {
+    private final class BulkWrite extends DeclaredCommand<BulkWriteRequest> {
         private final Insert insert = new Insert();
         private final Update update = new Update();
         private final Delete delete = new Delete();
 
-        @Override
-        public String name() {
-            return "bulkWrite";
-        }
-
-        @Override
-        public CommandRequirements needs() {
-            return CommandRequirements.admin("bulkWrite", CommandRequirements.Kind.WRITE);
-        }
-
-        @Override
-        public BulkWriteRequest parse(Fields fields) {
-            return BulkWriteRequest.parse(fields);
+        BulkWrite() {
+            super(CrudSpecs.BULK_WRITE);
         }
 
         @Override

@@ -4,11 +4,11 @@ import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.request.CatalogRequests.CheckRowsRequest;
 import io.ostraka.command.request.CatalogRequests.SwitchCollectionRequest;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.sharding.catalog.ClusterCatalog;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.SettingsValidator;
 import io.ostraka.sharding.config.zones.ZoneCommands;
@@ -43,13 +43,13 @@ final class HandWrittenRows {
 
     List<Command<?>> all() {
         return List.of(
-                InternalCommand.of(
-                        CheckRowsRequest.NAME, CommandRequirements.Kind.READ, CheckRowsRequest::parse, this::check),
-                InternalCommand.of(
-                        SwitchCollectionRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        SwitchCollectionRequest::parse,
-                        this::change));
+                CommandSpec.internal(CheckRowsRequest.NAME, CommandRequirements.Kind.READ, CheckRowsRequest::parse)
+                        .handle(this::check),
+                CommandSpec.internal(
+                                SwitchCollectionRequest.NAME,
+                                CommandRequirements.Kind.WRITE,
+                                SwitchCollectionRequest::parse)
+                        .handle(this::change));
     }
 
     private BsonDocument check(CheckRowsRequest request, Operation operation) {

@@ -2,6 +2,7 @@ package io.ostraka.sharding.config;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.request.RoutingRequests.CreateDatabaseRequest;
 import io.ostraka.command.request.RoutingRequests.GetDatabaseRequest;
 import io.ostraka.command.request.RoutingRequests.GetRoutingRequest;
@@ -15,7 +16,6 @@ import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ShardRow;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
@@ -62,32 +62,26 @@ final class RoutingCommands {
 
     List<Command<?>> all() {
         return List.of(
-                InternalCommand.of(
-                        GetRoutingRequest.NAME, CommandRequirements.Kind.READ, GetRoutingRequest::parse, this::routing),
-                InternalCommand.of(
-                        GetDatabaseRequest.NAME,
-                        CommandRequirements.Kind.READ,
-                        GetDatabaseRequest::parse,
-                        this::database),
-                InternalCommand.of(
-                        CreateDatabaseRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        CreateDatabaseRequest::parse,
-                        this::create),
-                InternalCommand.of(
-                        GetShardsRequest.NAME, CommandRequirements.Kind.READ, GetShardsRequest::parse, this::shards),
-                InternalCommand.of(
-                        RouterPingRequest.NAME, CommandRequirements.Kind.WRITE, RouterPingRequest::parse, this::ping),
-                InternalCommand.of(
-                        ConfirmRequest.NAME, CommandRequirements.Kind.CONTROL, ConfirmRequest::parse, (_, _) -> {
+                CommandSpec.internal(GetRoutingRequest.NAME, CommandRequirements.Kind.READ, GetRoutingRequest::parse)
+                        .handle(this::routing),
+                CommandSpec.internal(GetDatabaseRequest.NAME, CommandRequirements.Kind.READ, GetDatabaseRequest::parse)
+                        .handle(this::database),
+                CommandSpec.internal(
+                                CreateDatabaseRequest.NAME,
+                                CommandRequirements.Kind.WRITE,
+                                CreateDatabaseRequest::parse)
+                        .handle(this::create),
+                CommandSpec.internal(GetShardsRequest.NAME, CommandRequirements.Kind.READ, GetShardsRequest::parse)
+                        .handle(this::shards),
+                CommandSpec.internal(RouterPingRequest.NAME, CommandRequirements.Kind.WRITE, RouterPingRequest::parse)
+                        .handle(this::ping),
+                CommandSpec.internal(ConfirmRequest.NAME, CommandRequirements.Kind.CONTROL, ConfirmRequest::parse)
+                        .handle((_, _) -> {
                             services.store().confirm();
                             return new BsonDocument();
                         }),
-                InternalCommand.of(
-                        IsChangingRequest.NAME,
-                        CommandRequirements.Kind.CONTROL,
-                        IsChangingRequest::parse,
-                        (request, _) -> {
+                CommandSpec.internal(IsChangingRequest.NAME, CommandRequirements.Kind.CONTROL, IsChangingRequest::parse)
+                        .handle((request, _) -> {
                             // Whoever leads no more knows nothing of the changes that began since.
                             services.store().confirm();
                             return new BsonDocument(

@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
@@ -12,8 +13,6 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.catalog.MovePlan;
-import io.ostraka.sharding.command.InternalCommand;
-import io.ostraka.sharding.command.RawCommand;
 import io.ostraka.sharding.protocol.MigrationRequests.AbortReceiveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MovePageRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveRangeRequest;
@@ -77,38 +76,29 @@ public final class Mover implements AutoCloseable {
 
     public List<Command<?>> commands() {
         return List.of(
-                InternalCommand.of(
-                        MoveRangeRequest.NAME, CommandRequirements.Kind.CONTROL, MoveRangeRequest::parse, this::move),
-                InternalCommand.of(
-                        ReceiveRequest.NAME, CommandRequirements.Kind.CONTROL, ReceiveRequest::parse, this::receive),
-                new RawCommand<>(
-                        MovePageRequest.NAME,
-                        MovePageRequest::parse,
-                        (request, _) ->
+                CommandSpec.internal(MoveRangeRequest.NAME, CommandRequirements.Kind.CONTROL, MoveRangeRequest::parse)
+                        .handle(this::move),
+                CommandSpec.internal(ReceiveRequest.NAME, CommandRequirements.Kind.CONTROL, ReceiveRequest::parse)
+                        .handle(this::receive),
+                CommandSpec.internal(MovePageRequest.NAME, CommandRequirements.Kind.CONTROL, MovePageRequest::parse)
+                        .handleRaw((request, _) ->
                                 feed(request.plan()).page(request.after().map(BsonBinary::getData))),
-                new RawCommand<>(
-                        MoveRowsRequest.NAME,
-                        MoveRowsRequest::parse,
-                        (request, operation) -> feed(request.plan()).rows(request, operation)),
-                new RawCommand<>(
-                        MoveSessionsRequest.NAME,
-                        MoveSessionsRequest::parse,
-                        (request, _) -> feed(request.plan()).sessions(request.afterRecord())),
-                InternalCommand.of(
-                        ReceiveFailedRequest.NAME,
-                        CommandRequirements.Kind.CONTROL,
-                        ReceiveFailedRequest::parse,
-                        this::failed),
-                InternalCommand.of(
-                        ReceivedRequest.NAME,
-                        CommandRequirements.Kind.CONTROL,
-                        ReceivedRequest::parse,
-                        (request, operation) -> received(request.plan().id(), operation)),
-                InternalCommand.of(
-                        AbortReceiveRequest.NAME,
-                        CommandRequirements.Kind.CONTROL,
-                        AbortReceiveRequest::parse,
-                        (request, operation) -> abortReceive(request.plan().id(), operation)));
+                CommandSpec.internal(MoveRowsRequest.NAME, CommandRequirements.Kind.CONTROL, MoveRowsRequest::parse)
+                        .handleRaw((request, operation) -> feed(request.plan()).rows(request, operation)),
+                CommandSpec.internal(
+                                MoveSessionsRequest.NAME, CommandRequirements.Kind.CONTROL, MoveSessionsRequest::parse)
+                        .handleRaw((request, _) -> feed(request.plan()).sessions(request.afterRecord())),
+                CommandSpec.internal(
+                                ReceiveFailedRequest.NAME,
+                                CommandRequirements.Kind.CONTROL,
+                                ReceiveFailedRequest::parse)
+                        .handle(this::failed),
+                CommandSpec.internal(ReceivedRequest.NAME, CommandRequirements.Kind.CONTROL, ReceivedRequest::parse)
+                        .handle((request, operation) -> received(request.plan().id(), operation)),
+                CommandSpec.internal(
+                                AbortReceiveRequest.NAME, CommandRequirements.Kind.CONTROL, AbortReceiveRequest::parse)
+                        .handle((request, operation) ->
+                                abortReceive(request.plan().id(), operation)));
     }
 
     private static KeyRange range(ShardKey key, MovePlan plan) {

@@ -2,11 +2,10 @@ package io.ostraka.sharding.reshard;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.sharding.command.InternalCommand;
-import io.ostraka.sharding.command.RawCommand;
 import io.ostraka.sharding.mover.MoverParts;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardBlockRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardDecideRequest;
@@ -99,24 +98,26 @@ public final class Resharder implements AutoCloseable {
                         ReshardSampleRequest.NAME,
                         ReshardSampleRequest::parse,
                         (request, _) -> KeySample.of(parts, request)),
-                new RawCommand<>(
-                        ReshardSessionsRequest.NAME,
-                        ReshardSessionsRequest::parse,
-                        (request, _) -> reader(request.plan(), request.to()).sessions(request.afterRecord())),
-                new RawCommand<>(
-                        ReshardPageRequest.NAME,
-                        ReshardPageRequest::parse,
-                        (request, _) -> reader(request.plan(), request.to()).page(request.afterRecord())),
-                new RawCommand<>(
-                        ReshardRowsRequest.NAME,
-                        ReshardRowsRequest::parse,
-                        (request, operation) ->
+                CommandSpec.internal(
+                                ReshardSessionsRequest.NAME,
+                                CommandRequirements.Kind.CONTROL,
+                                ReshardSessionsRequest::parse)
+                        .handleRaw((request, _) ->
+                                reader(request.plan(), request.to()).sessions(request.afterRecord())),
+                CommandSpec.internal(
+                                ReshardPageRequest.NAME, CommandRequirements.Kind.CONTROL, ReshardPageRequest::parse)
+                        .handleRaw((request, _) ->
+                                reader(request.plan(), request.to()).page(request.afterRecord())),
+                CommandSpec.internal(
+                                ReshardRowsRequest.NAME, CommandRequirements.Kind.CONTROL, ReshardRowsRequest::parse)
+                        .handleRaw((request, operation) ->
                                 reader(request.plan(), request.to()).rows(request.after(), operation)));
     }
 
     private static <R> Command<R> step(
             String name, Function<Fields, R> grammar, BiFunction<R, Operation, BsonDocument> rule) {
-        return InternalCommand.of(name, CommandRequirements.Kind.CONTROL, grammar, rule);
+        return CommandSpec.internal(name, CommandRequirements.Kind.CONTROL, grammar)
+                .handle(rule);
     }
 
     /** Reshardings under way, for {@code $currentOp}. */

@@ -2,9 +2,9 @@ package io.ostraka.sharding.shard;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.request.ShardWriteRequests.HasRunRequest;
 import io.ostraka.node.member.Member;
-import io.ostraka.sharding.command.InternalCommand;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 
@@ -19,11 +19,8 @@ public final class HasRunCommand {
     private HasRunCommand() {}
 
     public static Command<?> of(Member member) {
-        return InternalCommand.of(
-                HasRunRequest.NAME,
-                CommandRequirements.Kind.WRITE,
-                HasRunRequest::parse,
-                (request, operation) -> new BsonDocument(
+        return CommandSpec.internal(HasRunRequest.NAME, CommandRequirements.Kind.WRITE, HasRunRequest::parse)
+                .handle((request, operation) -> new BsonDocument(
                         "ran",
                         BsonBoolean.valueOf(member.sessions()
                                 .hasRun(request.lsid(), request.number(), request.statement(), operation))));

@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.request.ShardWriteRequests.CreateLikeRequest;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -16,7 +17,6 @@ import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.ReshardPlan;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.protocol.ChunkRequests.DataSizesRequest;
 import io.ostraka.sharding.protocol.DdlRequests.CreateCollectionRequest;
 import io.ostraka.sharding.protocol.DdlRequests.DropCollectionRequest;
@@ -102,73 +102,56 @@ public final class PlacementCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of(JoinRequest.NAME, CommandRequirements.Kind.WRITE, JoinRequest::parse, this::join),
-                InternalCommand.of(
-                        PrepareCollectionRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        PrepareCollectionRequest::parse,
-                        this::prepare),
-                InternalCommand.of(
-                        CheckKeyIndexRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        CheckKeyIndexRequest::parse,
-                        this::checkIndex),
-                InternalCommand.of(
-                        CreateCollectionRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        CreateCollectionRequest::parse,
-                        this::create),
-                InternalCommand.of(
-                        RefreshPlacementRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        RefreshPlacementRequest::parse,
-                        this::refresh),
-                InternalCommand.of(
-                        DropCollectionRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        DropCollectionRequest::parse,
-                        this::drop),
-                InternalCommand.of(
-                        ReserveNameRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        ReserveNameRequest::parse,
-                        this::reserve),
-                InternalCommand.of(
-                        RenameCollectionRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        RenameCollectionRequest::parse,
-                        this::rename),
-                InternalCommand.of(
-                        DropDatabaseRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        DropDatabaseRequest::parse,
-                        this::dropDatabase),
-                InternalCommand.of(
-                        DataSizesRequest.NAME, CommandRequirements.Kind.READ, DataSizesRequest::parse, this::sizes),
-                InternalCommand.of(
-                        LeaveDatabaseRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        LeaveDatabaseRequest::parse,
-                        this::leave),
-                InternalCommand.of(
-                        CreateLikeRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        CreateLikeRequest::parse,
-                        this::createLike),
-                InternalCommand.of(
-                        UntrackedRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        UntrackedRequest::parse,
-                        this::untracked),
-                InternalCommand.of(
-                        DropEmptiedRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        DropEmptiedRequest::parse,
-                        (request, operation) -> dropEmptied(request.namespace(), request.uuid(), operation)),
-                InternalCommand.of(
-                        CleanUpRequest.NAME, CommandRequirements.Kind.CONTROL, CleanUpRequest::parse, this::cleanUp),
-                InternalCommand.of(
-                        DropLeftRequest.NAME, CommandRequirements.Kind.WRITE, DropLeftRequest::parse, this::dropLeft));
+                CommandSpec.internal(JoinRequest.NAME, CommandRequirements.Kind.WRITE, JoinRequest::parse)
+                        .handle(this::join),
+                CommandSpec.internal(
+                                PrepareCollectionRequest.NAME,
+                                CommandRequirements.Kind.WRITE,
+                                PrepareCollectionRequest::parse)
+                        .handle(this::prepare),
+                CommandSpec.internal(
+                                CheckKeyIndexRequest.NAME, CommandRequirements.Kind.WRITE, CheckKeyIndexRequest::parse)
+                        .handle(this::checkIndex),
+                CommandSpec.internal(
+                                CreateCollectionRequest.NAME,
+                                CommandRequirements.Kind.WRITE,
+                                CreateCollectionRequest::parse)
+                        .handle(this::create),
+                CommandSpec.internal(
+                                RefreshPlacementRequest.NAME,
+                                CommandRequirements.Kind.WRITE,
+                                RefreshPlacementRequest::parse)
+                        .handle(this::refresh),
+                CommandSpec.internal(
+                                DropCollectionRequest.NAME,
+                                CommandRequirements.Kind.WRITE,
+                                DropCollectionRequest::parse)
+                        .handle(this::drop),
+                CommandSpec.internal(ReserveNameRequest.NAME, CommandRequirements.Kind.WRITE, ReserveNameRequest::parse)
+                        .handle(this::reserve),
+                CommandSpec.internal(
+                                RenameCollectionRequest.NAME,
+                                CommandRequirements.Kind.WRITE,
+                                RenameCollectionRequest::parse)
+                        .handle(this::rename),
+                CommandSpec.internal(
+                                DropDatabaseRequest.NAME, CommandRequirements.Kind.WRITE, DropDatabaseRequest::parse)
+                        .handle(this::dropDatabase),
+                CommandSpec.internal(DataSizesRequest.NAME, CommandRequirements.Kind.READ, DataSizesRequest::parse)
+                        .handle(this::sizes),
+                CommandSpec.internal(
+                                LeaveDatabaseRequest.NAME, CommandRequirements.Kind.WRITE, LeaveDatabaseRequest::parse)
+                        .handle(this::leave),
+                CommandSpec.internal(CreateLikeRequest.NAME, CommandRequirements.Kind.WRITE, CreateLikeRequest::parse)
+                        .handle(this::createLike),
+                CommandSpec.internal(UntrackedRequest.NAME, CommandRequirements.Kind.WRITE, UntrackedRequest::parse)
+                        .handle(this::untracked),
+                CommandSpec.internal(DropEmptiedRequest.NAME, CommandRequirements.Kind.WRITE, DropEmptiedRequest::parse)
+                        .handle((request, operation) -> dropEmptied(request.namespace(), request.uuid(), operation)),
+                CommandSpec.internal(CleanUpRequest.NAME, CommandRequirements.Kind.CONTROL, CleanUpRequest::parse)
+                        .handle(this::cleanUp),
+                CommandSpec.internal(DropLeftRequest.NAME, CommandRequirements.Kind.WRITE, DropLeftRequest::parse)
+                        .handle(this::dropLeft));
     }
 
     private BsonDocument join(JoinRequest request, Operation operation) {

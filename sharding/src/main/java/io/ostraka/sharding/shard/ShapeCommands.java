@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -13,7 +14,6 @@ import io.ostraka.node.command.index.IndexSpecs;
 import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.member.Member;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.protocol.IndexRequests.BuildIndexesRequest;
 import io.ostraka.sharding.protocol.IndexRequests.DropShardIndexesRequest;
 import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
@@ -55,17 +55,16 @@ public final class ShapeCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of(ShapeRequest.NAME, CommandRequirements.Kind.READ, ShapeRequest::parse, this::shape),
-                InternalCommand.of(
-                        BuildIndexesRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        BuildIndexesRequest::parse,
-                        this::createIndexes),
-                InternalCommand.of(
-                        DropShardIndexesRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        DropShardIndexesRequest::parse,
-                        this::dropIndexes));
+                CommandSpec.internal(ShapeRequest.NAME, CommandRequirements.Kind.READ, ShapeRequest::parse)
+                        .handle(this::shape),
+                CommandSpec.internal(
+                                BuildIndexesRequest.NAME, CommandRequirements.Kind.WRITE, BuildIndexesRequest::parse)
+                        .handle(this::createIndexes),
+                CommandSpec.internal(
+                                DropShardIndexesRequest.NAME,
+                                CommandRequirements.Kind.WRITE,
+                                DropShardIndexesRequest::parse)
+                        .handle(this::dropIndexes));
     }
 
     private CollectionEntry entry(Namespace namespace, UUID uuid) {

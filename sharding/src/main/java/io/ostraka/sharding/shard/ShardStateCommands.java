@@ -5,8 +5,9 @@ import static io.ostraka.core.error.ErrorCode.ORPHANED_RANGE_CLEAN_UP_FAILED;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.core.bson.RawDocument;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
@@ -16,15 +17,12 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.catalog.ReshardPlan;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.consistency.LocalCollection;
 import io.ostraka.sharding.protocol.MembershipRequests.LocalCatalogRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
@@ -44,23 +42,6 @@ import org.bson.BsonTimestamp;
  * </pre>
  */
 public final class ShardStateCommands {
-    /** A command of administrators, from its grammar and its rule. */
-    private record Asked<R>(
-            String name,
-            CommandRequirements needs,
-            Function<Fields, R> grammar,
-            BiFunction<R, Operation, BsonDocument> rule)
-            implements Command<R> {
-        @Override
-        public R parse(Fields fields) {
-            return grammar.apply(fields);
-        }
-
-        @Override
-        public RawDocument run(R request, Operation operation) {
-            return RawDocument.of(rule.apply(request, operation));
-        }
-    }
 
     private final Member member;
     private final RangeDeleter deleter;
@@ -75,21 +56,11 @@ public final class ShardStateCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                new Asked<>(
-                        "cleanupOrphaned",
-                        CommandRequirements.admin("cleanupOrphaned", CommandRequirements.Kind.WRITE),
-                        this::namespace,
-                        this::clean),
-                new Asked<>(
-                        "shardingState",
-                        CommandRequirements.admin("shardingState", CommandRequirements.Kind.READ),
-                        _ -> 1,
-                        this::state),
-                InternalCommand.of(
-                        LocalCatalogRequest.NAME,
-                        CommandRequirements.Kind.READ,
-                        LocalCatalogRequest::parse,
-                        (request, _) -> local(request.database())));
+                ShardingSpecs.CLEANUP_ORPHANED.withParser(this::namespace).handle(this::clean),
+                ShardingSpecs.SHARDING_STATE.withParser(_ -> 1).handle(this::state),
+                CommandSpec.internal(
+                                LocalCatalogRequest.NAME, CommandRequirements.Kind.READ, LocalCatalogRequest::parse)
+                        .handle((request, _) -> local(request.database())));
     }
 
     private BsonDocument local(String database) {

@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
@@ -12,7 +13,6 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.protocol.ChunkRequests.ChunkSizesRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.SplitPointsRequest;
 import java.util.List;
@@ -35,11 +35,8 @@ public final class SplitCommand {
 
     /** {@code { _shardsvrChunkSizes: ns, ranges: [{min, max} ...] }  →  { bytes: [n ...] }}, counted by the key's index. */
     public static Command<?> sizes(Member member) {
-        return InternalCommand.of(
-                ChunkSizesRequest.NAME,
-                CommandRequirements.Kind.READ,
-                ChunkSizesRequest::parse,
-                (request, operation) -> {
+        return CommandSpec.internal(ChunkSizesRequest.NAME, CommandRequirements.Kind.READ, ChunkSizesRequest::parse)
+                .handle((request, operation) -> {
                     BsonArray bytes = new BsonArray();
                     try (View view = member.view()) {
                         CollectionEntry entry = view.catalog().get(request.namespace());
@@ -67,11 +64,8 @@ public final class SplitCommand {
     }
 
     public static Command<?> of(Splitter splitter, Member member) {
-        return InternalCommand.of(
-                SplitPointsRequest.NAME,
-                CommandRequirements.Kind.READ,
-                SplitPointsRequest::parse,
-                (request, operation) -> {
+        return CommandSpec.internal(SplitPointsRequest.NAME, CommandRequirements.Kind.READ, SplitPointsRequest::parse)
+                .handle((request, operation) -> {
                     ShardKey key = key(member, request.namespace());
                     KeyRange range = new KeyRange(key.encodeBound(request.min()), key.encodeBound(request.max()));
                     BsonArray points = new BsonArray();

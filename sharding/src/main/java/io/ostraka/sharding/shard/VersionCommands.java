@@ -3,10 +3,11 @@ package io.ostraka.sharding.shard;
 import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
-import io.ostraka.command.admin.SimpleCommand;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -15,7 +16,6 @@ import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.Member;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.protocol.IndexRequests.HashVersionRequest;
 import java.util.List;
 import java.util.Optional;
@@ -62,23 +62,11 @@ public final class VersionCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of(
-                        HashVersionRequest.NAME,
-                        CommandRequirements.Kind.READ,
-                        HashVersionRequest::parse,
-                        this::hashVersion),
-                new SimpleCommand(
-                        "getShardVersion",
-                        CommandRequirements.admin("getShardVersion", CommandRequirements.Kind.READ),
-                        this::ofCollection),
-                new SimpleCommand(
-                        "getDatabaseVersion",
-                        CommandRequirements.admin("getDatabaseVersion", CommandRequirements.Kind.READ),
-                        this::ofDatabase),
-                new SimpleCommand(
-                        "checkShardingIndex",
-                        CommandRequirements.admin("find", CommandRequirements.Kind.READ),
-                        this::checkIndex));
+                CommandSpec.internal(HashVersionRequest.NAME, CommandRequirements.Kind.READ, HashVersionRequest::parse)
+                        .handle(this::hashVersion),
+                ShardingSpecs.GET_SHARD_VERSION.handle(this::ofCollection),
+                ShardingSpecs.GET_DATABASE_VERSION.handle(this::ofDatabase),
+                ShardingSpecs.CHECK_SHARDING_INDEX.handle(this::checkIndex));
     }
 
     private Optional<CollectionEntry> collection(Fields fields) {

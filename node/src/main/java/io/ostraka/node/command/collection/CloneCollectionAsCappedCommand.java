@@ -3,11 +3,10 @@ package io.ostraka.node.command.collection;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.Bypass;
 import io.ostraka.command.request.CappedRequest;
+import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
@@ -35,7 +34,7 @@ import org.bson.BsonDocument;
  *
  * Indexes are not copied. A failed copy is dropped.
  */
-public final class CloneCollectionAsCappedCommand implements Command<CappedRequest> {
+public final class CloneCollectionAsCappedCommand extends DeclaredCommand<CappedRequest> {
     /** The batch limits for writing. */
     private static final int BATCH_DOCUMENTS = 1_000;
 
@@ -45,23 +44,9 @@ public final class CloneCollectionAsCappedCommand implements Command<CappedReque
     private final SnapshotOpener reading;
 
     public CloneCollectionAsCappedCommand(Member member) {
+        super(CatalogSpecs.CLONE_COLLECTION_AS_CAPPED);
         this.member = member;
         reading = new SnapshotOpener(member);
-    }
-
-    @Override
-    public String name() {
-        return "cloneCollectionAsCapped";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.write("insert");
-    }
-
-    @Override
-    public CappedRequest parse(Fields fields) {
-        return CappedRequest.parseClone(fields);
     }
 
     @Override

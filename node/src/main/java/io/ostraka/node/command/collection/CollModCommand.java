@@ -5,10 +5,10 @@ import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.CollModRequest;
+import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -43,26 +43,12 @@ import org.bson.BsonInt64;
  * Existing documents are checked only when an index becomes unique. That requires {@code prepareUnique}, which
  * prevents new duplicates.
  */
-public final class CollModCommand implements Command<CollModRequest> {
+public final class CollModCommand extends DeclaredCommand<CollModRequest> {
     private final Member member;
 
     public CollModCommand(Member member) {
+        super(CatalogSpecs.COLL_MOD);
         this.member = member;
-    }
-
-    @Override
-    public String name() {
-        return "collMod";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.write("collMod");
-    }
-
-    @Override
-    public CollModRequest parse(Fields fields) {
-        return CollModRequest.parse(fields);
     }
 
     @Override

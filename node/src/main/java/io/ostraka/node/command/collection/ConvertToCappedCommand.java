@@ -1,9 +1,8 @@
 package io.ostraka.node.command.collection;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.CappedRequest;
+import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -18,26 +17,12 @@ import org.bson.BsonString;
  *
  * <pre>{ convertToCapped: name, size: bytes }  →  { }</pre>
  */
-public final class ConvertToCappedCommand implements Command<CappedRequest> {
+public final class ConvertToCappedCommand extends DeclaredCommand<CappedRequest> {
     private final Member member;
 
     public ConvertToCappedCommand(Member member) {
+        super(CatalogSpecs.CONVERT_TO_CAPPED);
         this.member = member;
-    }
-
-    @Override
-    public String name() {
-        return "convertToCapped";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.write("convertToCapped");
-    }
-
-    @Override
-    public CappedRequest parse(Fields fields) {
-        return CappedRequest.parseConversion(fields);
     }
 
     @Override

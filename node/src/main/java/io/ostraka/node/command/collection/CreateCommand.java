@@ -3,10 +3,9 @@ package io.ostraka.node.command.collection;
 import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.CreateRequest;
+import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
@@ -33,7 +32,7 @@ import org.bson.BsonDocument;
  *
  * An existing collection with the same options is accepted; different options give NamespaceExists.
  */
-public final class CreateCommand implements Command<CreateRequest> {
+public final class CreateCommand extends DeclaredCommand<CreateRequest> {
     private static final Set<String> SERVERS_OWN = Set.of("admin", "config", "local");
 
     private static final Set<String> OF_VIEWS = Set.of("viewOn", "pipeline", "collation");
@@ -41,22 +40,8 @@ public final class CreateCommand implements Command<CreateRequest> {
     private final Member member;
 
     public CreateCommand(Member member) {
+        super(CatalogSpecs.CREATE);
         this.member = member;
-    }
-
-    @Override
-    public String name() {
-        return "create";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.write("createCollection");
-    }
-
-    @Override
-    public CreateRequest parse(Fields fields) {
-        return CreateRequest.parse(fields);
     }
 
     @Override

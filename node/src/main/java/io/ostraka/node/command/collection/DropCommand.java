@@ -1,9 +1,8 @@
 package io.ostraka.node.command.collection;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.CollectionUuid;
+import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -20,27 +19,12 @@ import java.util.Optional;
  *
  * A missing collection is not an error.
  */
-public final class DropCommand implements Command<Namespace> {
+public final class DropCommand extends DeclaredCommand<Namespace> {
     private final Member member;
 
     public DropCommand(Member member) {
+        super(CatalogSpecs.DROP);
         this.member = member;
-    }
-
-    @Override
-    public String name() {
-        return "drop";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.write("dropCollection");
-    }
-
-    @Override
-    public Namespace parse(Fields fields) {
-        CollectionUuid.parse(fields);
-        return new Namespace(fields.database(), fields.collection());
     }
 
     @Override

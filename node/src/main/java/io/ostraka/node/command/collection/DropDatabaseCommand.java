@@ -2,9 +2,9 @@ package io.ostraka.node.command.collection;
 
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -17,25 +17,15 @@ import io.ostraka.node.member.Member;
  *
  * A missing database is not an error.
  */
-public final class DropDatabaseCommand implements Command<String> {
+public final class DropDatabaseCommand extends DeclaredCommand<String> {
     private final Member member;
 
     public DropDatabaseCommand(Member member) {
+        super(CatalogSpecs.DROP_DATABASE.withParser(DropDatabaseCommand::parseRequest));
         this.member = member;
     }
 
-    @Override
-    public String name() {
-        return "dropDatabase";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.database("dropDatabase", CommandRequirements.Kind.WRITE);
-    }
-
-    @Override
-    public String parse(Fields fields) {
+    private static String parseRequest(Fields fields) {
         String database = fields.database();
         if (database.equals("admin") || database.equals("config") || database.equals("local")) {
             throw ILLEGAL_OPERATION.because("Dropping the '%s' database is prohibited.", database);

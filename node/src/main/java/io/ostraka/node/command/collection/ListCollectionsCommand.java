@@ -1,10 +1,9 @@
 package io.ostraka.node.command.collection;
 
 import io.ostraka.command.cursor.CursorRegistry;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.ListCollectionsRequest;
+import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -30,30 +29,16 @@ import java.util.List;
  *   →  { cursor: { firstBatch: [ { name, type, options, info: { readOnly, uuid }, idIndex } ], id, ns } }
  * </pre>
  */
-public final class ListCollectionsCommand implements Command<ListCollectionsRequest> {
+public final class ListCollectionsCommand extends DeclaredCommand<ListCollectionsRequest> {
     private final Member member;
     private final SnapshotOpener reading;
     private final CursorRegistry cursors;
 
     public ListCollectionsCommand(Member member, CursorRegistry cursors) {
+        super(CatalogSpecs.LIST_COLLECTIONS);
         this.member = member;
         reading = new SnapshotOpener(member);
         this.cursors = cursors;
-    }
-
-    @Override
-    public String name() {
-        return "listCollections";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.database("listCollections", CommandRequirements.Kind.READ);
-    }
-
-    @Override
-    public ListCollectionsRequest parse(Fields fields) {
-        return ListCollectionsRequest.parse(fields);
     }
 
     @Override

@@ -1,9 +1,8 @@
 package io.ostraka.node.command.collection;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.ListDatabasesRequest;
+import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -25,7 +24,7 @@ import java.util.TreeMap;
  *
  * Sizes are those of the documents.
  */
-public final class ListDatabasesCommand implements Command<ListDatabasesRequest> {
+public final class ListDatabasesCommand extends DeclaredCommand<ListDatabasesRequest> {
     /** Listed even when empty, because clients expect them. */
     private static final List<String> ALWAYS = List.of("admin", "config", "local");
 
@@ -35,23 +34,9 @@ public final class ListDatabasesCommand implements Command<ListDatabasesRequest>
     private final SnapshotOpener reading;
 
     public ListDatabasesCommand(Member member) {
+        super(CatalogSpecs.LIST_DATABASES);
         this.member = member;
         reading = new SnapshotOpener(member);
-    }
-
-    @Override
-    public String name() {
-        return "listDatabases";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.admin("listDatabases", CommandRequirements.Kind.READ);
-    }
-
-    @Override
-    public ListDatabasesRequest parse(Fields fields) {
-        return ListDatabasesRequest.parse(fields);
     }
 
     @Override

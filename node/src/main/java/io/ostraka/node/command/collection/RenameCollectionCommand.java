@@ -1,9 +1,8 @@
 package io.ostraka.node.command.collection;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.RenameRequest;
+import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -14,26 +13,12 @@ import io.ostraka.node.member.Member;
  *
  * <pre>{ renameCollection: from, to: to, dropTarget? }  →  { }</pre>
  */
-public final class RenameCollectionCommand implements Command<RenameRequest> {
+public final class RenameCollectionCommand extends DeclaredCommand<RenameRequest> {
     private final Member member;
 
     public RenameCollectionCommand(Member member) {
+        super(CatalogSpecs.RENAME_COLLECTION);
         this.member = member;
-    }
-
-    @Override
-    public String name() {
-        return "renameCollection";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.admin("renameCollection", CommandRequirements.Kind.WRITE);
-    }
-
-    @Override
-    public RenameRequest parse(Fields fields) {
-        return RenameRequest.parse(fields);
     }
 
     @Override

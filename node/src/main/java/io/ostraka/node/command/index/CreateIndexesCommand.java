@@ -1,9 +1,8 @@
 package io.ostraka.node.command.index;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.CreateIndexesRequest;
+import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -22,26 +21,12 @@ import java.util.List;
  *   →  { numIndexesBefore, numIndexesAfter, createdCollectionAutomatically?, note? }
  * </pre>
  */
-public final class CreateIndexesCommand implements Command<CreateIndexesRequest> {
+public final class CreateIndexesCommand extends DeclaredCommand<CreateIndexesRequest> {
     private final Member member;
 
     public CreateIndexesCommand(Member member) {
+        super(CatalogSpecs.CREATE_INDEXES);
         this.member = member;
-    }
-
-    @Override
-    public String name() {
-        return "createIndexes";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.write("createIndex");
-    }
-
-    @Override
-    public CreateIndexesRequest parse(Fields fields) {
-        return CreateIndexesRequest.parse(fields);
     }
 
     @Override

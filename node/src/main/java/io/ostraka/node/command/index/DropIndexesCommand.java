@@ -2,10 +2,9 @@ package io.ostraka.node.command.index;
 
 import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.DropIndexesRequest;
+import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
@@ -23,31 +22,12 @@ import java.util.List;
  *
  * <pre>{ dropIndexes: name, index: "*" | name | [ name, … ] | key }  →  { nIndexesWas }</pre>
  */
-public final class DropIndexesCommand implements Command<DropIndexesRequest> {
+public final class DropIndexesCommand extends DeclaredCommand<DropIndexesRequest> {
     private final Member member;
 
     public DropIndexesCommand(Member member) {
+        super(CatalogSpecs.DROP_INDEXES);
         this.member = member;
-    }
-
-    @Override
-    public String name() {
-        return "dropIndexes";
-    }
-
-    @Override
-    public List<String> aliases() {
-        return List.of("deleteIndexes");
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.write("dropIndex");
-    }
-
-    @Override
-    public DropIndexesRequest parse(Fields fields) {
-        return DropIndexesRequest.parse(fields);
     }
 
     @Override

@@ -3,10 +3,9 @@ package io.ostraka.node.command.index;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.command.cursor.CursorRegistry;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.ListIndexesRequest;
+import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -27,28 +26,14 @@ import org.bson.BsonNumber;
  *
  * <pre>{ listIndexes: name, cursor? }  →  { cursor: { firstBatch: [ { v, key, name, … } ], id, ns } }</pre>
  */
-public final class ListIndexesCommand implements Command<ListIndexesRequest> {
+public final class ListIndexesCommand extends DeclaredCommand<ListIndexesRequest> {
     private final SnapshotOpener reading;
     private final CursorRegistry cursors;
 
     public ListIndexesCommand(Member member, CursorRegistry cursors) {
+        super(CatalogSpecs.LIST_INDEXES);
         reading = new SnapshotOpener(member);
         this.cursors = cursors;
-    }
-
-    @Override
-    public String name() {
-        return "listIndexes";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.read("listIndexes");
-    }
-
-    @Override
-    public ListIndexesRequest parse(Fields fields) {
-        return ListIndexesRequest.parse(fields);
     }
 
     @Override

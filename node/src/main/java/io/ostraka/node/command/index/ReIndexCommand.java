@@ -3,9 +3,9 @@ package io.ostraka.node.command.index;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -21,25 +21,15 @@ import java.util.List;
  *
  * <pre>{ reIndex: name }  →  { nIndexesWas, nIndexes, indexes: [ … ] }</pre>
  */
-public final class ReIndexCommand implements Command<Namespace> {
+public final class ReIndexCommand extends DeclaredCommand<Namespace> {
     private final Member member;
 
     public ReIndexCommand(Member member) {
+        super(CatalogSpecs.RE_INDEX.withParser(ReIndexCommand::parseRequest));
         this.member = member;
     }
 
-    @Override
-    public String name() {
-        return "reIndex";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.write("reIndex");
-    }
-
-    @Override
-    public Namespace parse(Fields fields) {
+    private static Namespace parseRequest(Fields fields) {
         return new Namespace(fields.database(), fields.collection());
     }
 

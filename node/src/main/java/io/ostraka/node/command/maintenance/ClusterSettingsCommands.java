@@ -5,10 +5,11 @@ import io.ostraka.command.admin.ClusterRules;
 import io.ostraka.command.admin.QuerySettings;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.FeatureCompatibilityRequest;
+import io.ostraka.command.spec.AdminSpecs;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.command.support.ParsedCommand;
 import io.ostraka.node.command.support.StateGate;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.member.StoredRules;
@@ -28,52 +29,41 @@ public final class ClusterSettingsCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                ParsedCommand.admin(
-                        FeatureCompatibilityRequest.NAME,
-                        CommandRequirements.Kind.CONTROL,
-                        FeatureCompatibilityRequest::parse,
-                        (_, operation) -> upgradeFormat(operation)),
-                ParsedCommand.internal(
-                        FeatureCompatibilityRequest.INTERNAL_NAME,
-                        Fields::own,
-                        (_, operation) -> upgradeFormat(operation)),
+                AdminSpecs.SET_FEATURE_COMPATIBILITY_VERSION
+                        .withParser(FeatureCompatibilityRequest::parse)
+                        .handle((_, operation) -> upgradeFormat(operation)),
+                CommandSpec.internal(
+                                FeatureCompatibilityRequest.INTERNAL_NAME,
+                                CommandRequirements.Kind.CONTROL,
+                                Fields::own)
+                        .handle((_, operation) -> upgradeFormat(operation)),
                 StateGate.of(
-                        ParsedCommand.admin(
-                                "setQuerySettings",
-                                CommandRequirements.Kind.WRITE,
-                                QuerySettings.Wanted::set,
-                                (wanted, operation) -> rules.change(now -> now.with(wanted), operation)
+                        AdminSpecs.SET_QUERY_SETTINGS
+                                .withParser(QuerySettings.Wanted::set)
+                                .handle((wanted, operation) -> rules.change(now -> now.with(wanted), operation)
                                         .queries()
                                         .byHash()
                                         .get(wanted.hash())),
                         member),
                 StateGate.of(
-                        ParsedCommand.admin(
-                                "removeQuerySettings",
-                                CommandRequirements.Kind.WRITE,
-                                QuerySettings.Wanted::remove,
-                                (wanted, operation) -> change(now -> now.with(wanted), operation)),
+                        AdminSpecs.REMOVE_QUERY_SETTINGS
+                                .withParser(QuerySettings.Wanted::remove)
+                                .handle((wanted, operation) -> change(now -> now.with(wanted), operation)),
                         member),
                 StateGate.of(
-                        ParsedCommand.admin(
-                                "setClusterParameter",
-                                CommandRequirements.Kind.WRITE,
-                                ClusterParameters::parse,
-                                (parameter, operation) -> change(now -> now.with(parameter), operation)),
+                        AdminSpecs.SET_CLUSTER_PARAMETER
+                                .withParser(ClusterParameters::parse)
+                                .handle((parameter, operation) -> change(now -> now.with(parameter), operation)),
                         member),
-                ParsedCommand.admin(
-                        "getClusterParameter",
-                        CommandRequirements.Kind.STATELESS,
-                        fields -> fields.own(),
-                        (names, _) -> rules.all().shown(names)),
+                AdminSpecs.GET_CLUSTER_PARAMETER
+                        .withParser(fields -> fields.own())
+                        .handle((names, _) -> rules.all().shown(names)),
                 StateGate.of(
-                        ParsedCommand.admin(
-                                "setUserWriteBlockMode",
-                                CommandRequirements.Kind.WRITE,
-                                fields -> fields.requiredValue("global")
+                        AdminSpecs.SET_USER_WRITE_BLOCK_MODE
+                                .withParser(fields -> fields.requiredValue("global")
                                         .asBoolean()
-                                        .getValue(),
-                                (blocked, operation) -> change(now -> now.blocking(blocked), operation)),
+                                        .getValue())
+                                .handle((blocked, operation) -> change(now -> now.blocking(blocked), operation)),
                         member));
     }
 

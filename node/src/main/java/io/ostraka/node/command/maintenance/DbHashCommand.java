@@ -2,9 +2,9 @@ package io.ostraka.node.command.maintenance;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
@@ -36,7 +36,7 @@ import org.bson.BsonValue;
  *
  * Documents are hashed in {@code _id} order, or insertion order if capped.
  */
-public final class DbHashCommand implements Command<DbHashCommand.Request> {
+public final class DbHashCommand extends DeclaredCommand<DbHashCommand.Request> {
     private static final KeyRange EVERY_KEY = new KeyRange(
             KeyString.builder().add(new BsonMinKey(), false).before(),
             KeyString.builder().add(new BsonMaxKey(), false).after());
@@ -46,26 +46,11 @@ public final class DbHashCommand implements Command<DbHashCommand.Request> {
     private final Member member;
 
     public DbHashCommand(Member member) {
+        super(DiagnosticSpecs.DB_HASH.withParser(DbHashCommand::parseRequest));
         this.member = member;
     }
 
-    @Override
-    public String name() {
-        return "dbHash";
-    }
-
-    @Override
-    public List<String> aliases() {
-        return List.of("dbhash");
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.database("dbHash", CommandRequirements.Kind.READ);
-    }
-
-    @Override
-    public Request parse(Fields fields) {
+    private static Request parseRequest(Fields fields) {
         List<String> names = new ArrayList<>();
         fields.value("collections").ifPresent(value -> {
             if (!value.isArray() || !value.asArray().stream().allMatch(BsonValue::isString)) {

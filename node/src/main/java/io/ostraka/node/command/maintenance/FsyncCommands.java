@@ -3,10 +3,9 @@ package io.ostraka.node.command.maintenance;
 import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.AdminSpecs;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.command.support.ParsedCommand;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.write.WriteGate;
 import java.util.List;
@@ -41,8 +40,8 @@ public final class FsyncCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                ParsedCommand.admin("fsync", CommandRequirements.Kind.CONTROL, FsyncCommands::parse, this::fsync),
-                ParsedCommand.admin("fsyncUnlock", CommandRequirements.Kind.CONTROL, _ -> 1, (_, _) -> unlock()));
+                AdminSpecs.FSYNC.withParser(FsyncCommands::parse).handle(this::fsync),
+                AdminSpecs.FSYNC_UNLOCK.withParser(_ -> 1).handle((_, _) -> unlock()));
     }
 
     private static Fsync parse(Fields fields) {

@@ -6,8 +6,11 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.OBJECT_IS_BUSY;
 
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.AdminSpecs;
+import io.ostraka.command.spec.CatalogSpecs;
+import io.ostraka.command.spec.DiagnosticSpecs;
+import io.ostraka.command.spec.ReplicationSpecs;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
@@ -16,7 +19,6 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
-import io.ostraka.node.command.support.ParsedCommand;
 import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.member.Member;
 import java.util.List;
@@ -55,19 +57,16 @@ public final class MaintenanceCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                ParsedCommand.admin(
-                        "autoCompact",
-                        CommandRequirements.Kind.CONTROL,
-                        MaintenanceCommands::compaction,
-                        (on, _) -> compact(on)),
-                ParsedCommand.admin("lockInfo", CommandRequirements.Kind.STATELESS, _ -> 1, (_, _) -> locks()),
-                new ParsedCommand<>(
-                        "setIndexCommitQuorum",
-                        CommandRequirements.write("createIndex"),
-                        MaintenanceCommands::quorum,
-                        (quorum, _) -> checkBuilding(quorum)),
-                ParsedCommand.admin(
-                        "replSetAbortPrimaryCatchUp", CommandRequirements.Kind.STATELESS, _ -> 1, (_, _) -> {
+                AdminSpecs.AUTO_COMPACT
+                        .withParser(MaintenanceCommands::compaction)
+                        .handle((on, _) -> compact(on)),
+                DiagnosticSpecs.LOCK_INFO.withParser(_ -> 1).handle((_, _) -> locks()),
+                CatalogSpecs.SET_INDEX_COMMIT_QUORUM
+                        .withParser(MaintenanceCommands::quorum)
+                        .handle((quorum, _) -> checkBuilding(quorum)),
+                ReplicationSpecs.REPL_SET_ABORT_PRIMARY_CATCH_UP
+                        .withParser(_ -> 1)
+                        .handle((_, _) -> {
                             throw ILLEGAL_OPERATION.because(
                                     "There is no catch-up to abort: a new primary already has all acknowledged writes");
                         }));

@@ -2,9 +2,9 @@ package io.ostraka.node.command.maintenance;
 
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -20,29 +20,19 @@ import java.util.List;
  *
  * <pre>{ validate: name }  →  { ns, nrecords, nIndexes, keysPerIndex, indexDetails, valid, errors, warnings, … }</pre>
  */
-public final class ValidateCommand implements Command<ValidateCommand.Request> {
+public final class ValidateCommand extends DeclaredCommand<ValidateCommand.Request> {
     record Request(Namespace namespace, boolean checkBson) {}
 
     private final Member member;
     private final SnapshotOpener reading;
 
     public ValidateCommand(Member member) {
+        super(DiagnosticSpecs.VALIDATE.withParser(ValidateCommand::parseRequest));
         this.member = member;
         reading = new SnapshotOpener(member);
     }
 
-    @Override
-    public String name() {
-        return "validate";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.read("validate");
-    }
-
-    @Override
-    public Request parse(Fields fields) {
+    private static Request parseRequest(Fields fields) {
         boolean full = fields.bool("full", false);
         fields.bool("background", false);
         fields.bool("scandata", false); // Obsolete, but PyMongo still sends it.

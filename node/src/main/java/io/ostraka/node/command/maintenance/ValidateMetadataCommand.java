@@ -2,11 +2,10 @@ package io.ostraka.node.command.maintenance;
 
 import static io.ostraka.core.error.ErrorCode.API_STRICT_ERROR;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.StableApi;
 import io.ostraka.command.request.ValidateMetadataRequest;
+import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -20,26 +19,12 @@ import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /** {@code validateDBMetadata}: see {@link ValidateMetadataRequest}. */
-public final class ValidateMetadataCommand implements Command<ValidateMetadataRequest> {
+public final class ValidateMetadataCommand extends DeclaredCommand<ValidateMetadataRequest> {
     private final Member member;
 
     public ValidateMetadataCommand(Member member) {
+        super(DiagnosticSpecs.VALIDATE_DB_METADATA);
         this.member = member;
-    }
-
-    @Override
-    public String name() {
-        return "validateDBMetadata";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.database("validate", CommandRequirements.Kind.READ);
-    }
-
-    @Override
-    public ValidateMetadataRequest parse(Fields fields) {
-        return ValidateMetadataRequest.parse(fields);
     }
 
     @Override

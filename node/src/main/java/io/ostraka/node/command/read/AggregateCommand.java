@@ -6,10 +6,9 @@ import static io.ostraka.core.error.ErrorCode.UNRECOGNIZED_STAGE;
 
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.CursorRegistry;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.command.watch.ChangeStreamRequest;
 import io.ostraka.command.watch.ResumeToken;
 import io.ostraka.core.bson.RawDocument;
@@ -47,7 +46,7 @@ import org.bson.BsonDocument;
  *
  * The planner runs the leading stages, so that they can use indexes.
  */
-public final class AggregateCommand implements Command<AggregateRequest> {
+public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
     private final Member member;
     private final SnapshotOpener reading;
     private final CursorRegistry cursors;
@@ -61,27 +60,13 @@ public final class AggregateCommand implements Command<AggregateRequest> {
             Map<String, SourceStage> outside,
             QueryExplainer explaining,
             PipelineOutput output) {
+        super(CrudSpecs.AGGREGATE);
         this.output = output;
         this.member = member;
         this.cursors = cursors;
         this.outside = Map.copyOf(outside);
         this.explaining = explaining;
         reading = new SnapshotOpener(member);
-    }
-
-    @Override
-    public String name() {
-        return "aggregate";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.read("find");
-    }
-
-    @Override
-    public AggregateRequest parse(Fields fields) {
-        return AggregateRequest.parse(fields);
     }
 
     /** Returns the pipeline's prefix as a query. */

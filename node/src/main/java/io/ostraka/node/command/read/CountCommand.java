@@ -1,10 +1,9 @@
 package io.ostraka.node.command.read;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.command.request.CountRequest;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -26,28 +25,14 @@ import io.ostraka.query.run.DocumentStream;
  *
  * An unfiltered count uses the collection's counters and excludes orphans.
  */
-public final class CountCommand implements Command<CountRequest> {
+public final class CountCommand extends DeclaredCommand<CountRequest> {
     private final SnapshotOpener reading;
     private final AggregateCommand aggregate;
 
     public CountCommand(Member member, AggregateCommand aggregate) {
+        super(CrudSpecs.COUNT);
         this.aggregate = aggregate;
         reading = new SnapshotOpener(member);
-    }
-
-    @Override
-    public String name() {
-        return "count";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.read("find");
-    }
-
-    @Override
-    public CountRequest parse(Fields fields) {
-        return CountRequest.parse(fields);
     }
 
     @Override

@@ -1,10 +1,9 @@
 package io.ostraka.node.command.read;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.command.request.DistinctRequest;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
@@ -28,28 +27,14 @@ import io.ostraka.query.run.RunContext;
  *
  * Array elements count separately, and the values are sorted.
  */
-public final class DistinctCommand implements Command<DistinctRequest> {
+public final class DistinctCommand extends DeclaredCommand<DistinctRequest> {
     private final SnapshotOpener reading;
     private final AggregateCommand aggregate;
 
     public DistinctCommand(Member member, AggregateCommand aggregate) {
+        super(CrudSpecs.DISTINCT);
         this.aggregate = aggregate;
         reading = new SnapshotOpener(member);
-    }
-
-    @Override
-    public String name() {
-        return "distinct";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.read("find");
-    }
-
-    @Override
-    public DistinctRequest parse(Fields fields) {
-        return DistinctRequest.parse(fields);
     }
 
     static FindQuery query(DistinctRequest request, Collation collation) {

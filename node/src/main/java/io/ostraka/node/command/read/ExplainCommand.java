@@ -2,8 +2,7 @@ package io.ostraka.node.command.read;
 
 import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_FOUND;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.command.request.CountRequest;
@@ -13,6 +12,7 @@ import io.ostraka.command.request.ExplainRequest;
 import io.ostraka.command.request.FindAndModifyRequest;
 import io.ostraka.command.request.FindRequest;
 import io.ostraka.command.request.UpdateRequest;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
@@ -38,30 +38,16 @@ import java.util.function.Predicate;
  *
  * Writes find their documents but change nothing.
  */
-public final class ExplainCommand implements Command<ExplainRequest> {
+public final class ExplainCommand extends DeclaredCommand<ExplainRequest> {
     private final QueryExplainer explaining;
     private final AggregateCommand aggregate;
     private final UpdateExecutor changing;
 
     public ExplainCommand(QueryExplainer explaining, AggregateCommand aggregate, UpdateExecutor changing) {
+        super(CrudSpecs.EXPLAIN);
         this.aggregate = aggregate;
         this.changing = changing;
         this.explaining = explaining;
-    }
-
-    @Override
-    public String name() {
-        return "explain";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.database("find", CommandRequirements.Kind.READ);
-    }
-
-    @Override
-    public ExplainRequest parse(Fields fields) {
-        return ExplainRequest.parse(fields);
     }
 
     @Override

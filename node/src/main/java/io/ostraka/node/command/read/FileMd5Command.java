@@ -1,10 +1,10 @@
 package io.ostraka.node.command.read;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.command.request.FileMd5Request;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -14,26 +14,12 @@ import java.util.List;
 import java.util.Map;
 
 /** {@code filemd5}: see {@link FileMd5Request}. */
-public final class FileMd5Command implements Command<FileMd5Request> {
+public final class FileMd5Command extends DeclaredCommand<FileMd5Request> {
     private final AggregateCommand aggregate;
 
     public FileMd5Command(AggregateCommand aggregate) {
+        super(CrudSpecs.FILEMD5);
         this.aggregate = aggregate;
-    }
-
-    @Override
-    public String name() {
-        return "filemd5";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.database("find", CommandRequirements.Kind.READ);
-    }
-
-    @Override
-    public FileMd5Request parse(Fields fields) {
-        return FileMd5Request.parse(fields);
     }
 
     @Override

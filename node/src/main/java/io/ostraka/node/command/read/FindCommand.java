@@ -5,11 +5,10 @@ import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.cursor.OpenCursor;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.command.request.FindRequest;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -34,32 +33,18 @@ import java.util.Optional;
  *
  * A cursor reads one snapshot unless it is tailable.
  */
-public final class FindCommand implements Command<FindRequest> {
+public final class FindCommand extends DeclaredCommand<FindRequest> {
     private final Member member;
     private final SnapshotOpener reading;
     private final CursorRegistry cursors;
     private final AggregateCommand aggregate;
 
     public FindCommand(Member member, CursorRegistry cursors, AggregateCommand aggregate) {
+        super(CrudSpecs.FIND);
         this.aggregate = aggregate;
         this.member = member;
         this.cursors = cursors;
         reading = new SnapshotOpener(member);
-    }
-
-    @Override
-    public String name() {
-        return "find";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.read("find");
-    }
-
-    @Override
-    public FindRequest parse(Fields fields) {
-        return FindRequest.parse(fields);
     }
 
     @Override

@@ -4,12 +4,11 @@ import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.request.PlanCacheRequest;
+import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.command.support.FindQueryParser;
@@ -42,22 +41,6 @@ import org.bson.BsonString;
  * </pre>
  */
 public final class PlanCacheCommands {
-    private record Of(String name, CommandRequirements needs, Rule rule, Member member)
-            implements Command<PlanCacheRequest> {
-        @Override
-        public PlanCacheRequest parse(Fields fields) {
-            return PlanCacheRequest.parse(fields);
-        }
-
-        @Override
-        public RawDocument run(PlanCacheRequest request, Operation operation) {
-            return member.views()
-                    .catalog()
-                    .find(new Namespace(request.database(), request.collection()))
-                    .map(collection -> rule.run(request, collection))
-                    .orElseGet(() -> name.equals("planCacheListFilters") ? shown(List.of()) : RawDocument.EMPTY);
-        }
-    }
 
     @FunctionalInterface
     private interface Rule {
@@ -74,14 +57,10 @@ public final class PlanCacheCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                new Of("planCacheClear", CommandRequirements.read("planCacheWrite"), this::clear, member),
-                new Of(
-                        "planCacheClearFilters",
-                        CommandRequirements.read("planCacheIndexFilter"),
-                        this::clearFilters,
-                        member),
-                new Of("planCacheListFilters", CommandRequirements.read("planCacheIndexFilter"), this::list, member),
-                new Of("planCacheSetFilter", CommandRequirements.read("planCacheIndexFilter"), this::set, member));
+                command(CatalogSpecs.PLAN_CACHE_CLEAR, this::clear, RawDocument.EMPTY),
+                command(CatalogSpecs.PLAN_CACHE_CLEAR_FILTERS, this::clearFilters, RawDocument.EMPTY),
+                command(CatalogSpecs.PLAN_CACHE_LIST_FILTERS, this::list, shown(List.of())),
+                command(CatalogSpecs.PLAN_CACHE_SET_FILTER, this::set, RawDocument.EMPTY));
     }
 
     private static Optional<FindQuery> query(PlanCacheRequest request, CollectionEntry collection) {
@@ -185,5 +164,13 @@ public final class PlanCacheCommands {
 
     private boolean isFiltered(CollectionEntry collection, PlanCache.Cached entry) {
         return plans.allowed(collection.ident(), entry.query(), List.of()).isPresent();
+    }
+
+    private Command<?> command(CommandSpec<PlanCacheRequest> spec, Rule rule, RawDocument withoutCollection) {
+        return spec.handleRaw((request, _) -> member.views()
+                .catalog()
+                .find(new Namespace(request.database(), request.collection()))
+                .map(collection -> rule.run(request, collection))
+                .orElse(withoutCollection));
     }
 }

@@ -7,10 +7,11 @@ import static io.ostraka.core.error.ErrorCode.NODE_NOT_FOUND;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.ReplicationSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.command.support.ParsedCommand;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
@@ -76,58 +77,50 @@ public final class ReplicaSetCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                ParsedCommand.admin(
-                        "replSetInitiate", CommandRequirements.Kind.CONTROL, this::initiate, this::initiate),
-                ParsedCommand.admin(
-                        "replSetGetStatus",
-                        CommandRequirements.Kind.STATELESS,
-                        ReplicaSetCommands::statusFields,
-                        (_, operation) -> status.of(operation)),
-                ParsedCommand.admin(
-                        "replSetGetConfig",
-                        CommandRequirements.Kind.STATELESS,
-                        ReplicaSetCommands::configFields,
-                        (_, _) -> config()),
-                ParsedCommand.admin(
-                        "replSetReconfig", CommandRequirements.Kind.CONTROL, this::reconfig, this::reconfig),
-                ParsedCommand.admin(
-                        "replSetStepDown",
-                        CommandRequirements.Kind.CONTROL,
-                        ReplicaSetCommands::stepDown,
-                        this::stepDown),
-                ParsedCommand.admin(
-                        "replSetSyncFrom",
-                        CommandRequirements.Kind.STATELESS,
-                        Fields::ownString,
-                        (from, _) -> syncFrom(from)),
-                ParsedCommand.admin(
-                        "replSetFreeze", CommandRequirements.Kind.CONTROL, ReplicaSetCommands::seconds, this::freeze),
-                ParsedCommand.admin(
-                        "replSetMaintenance",
-                        CommandRequirements.Kind.STATELESS,
-                        fields -> isTrue(fields.own()),
-                        (out, _) -> maintain(out)),
-                ParsedCommand.admin(
-                        "replSetResizeOplog",
-                        CommandRequirements.Kind.STATELESS,
-                        ReplicaSetCommands::resize,
-                        this::resizeOplog),
-                ParsedCommand.admin(
-                        "replSetGetRBID",
-                        CommandRequirements.Kind.STATELESS,
-                        _ -> 1,
-                        (_, _) -> new BsonDocument("rbid", new BsonInt32(MemberSections.ROLLBACKS))),
-                new ParsedCommand<>("_isSelf", CommandRequirements.NOTHING, _ -> 1, (_, _) -> self()),
-                ParsedCommand.internal("_ostrakaRaft", ReplicaSetCommands::body, this::raft),
-                ParsedCommand.internal("_ostrakaJoin", ReplicaSetCommands::join, this::join),
-                ParsedCommand.internal("_ostrakaPromise", ReplicaSetCommands::promise, this::promise),
-                ParsedCommand.internal("_ostrakaNoop", _ -> 1, (_, operation) -> noop(operation)),
-                ParsedCommand.internal("_ostrakaKeep", ReplicaSetCommands::time, this::keep),
-                ParsedCommand.internal("_ostrakaReach", ReplicaSetCommands::time, this::reach),
-                ParsedCommand.internal(
-                        "_ostrakaMember",
-                        fields -> fields.string("expected").map(UUID::fromString),
-                        (expected, _) -> set.about(expected)));
+                ReplicationSpecs.REPL_SET_INITIATE.withParser(this::initiate).handle(this::initiate),
+                ReplicationSpecs.REPL_SET_GET_STATUS
+                        .withParser(ReplicaSetCommands::statusFields)
+                        .handle((_, operation) -> status.of(operation)),
+                ReplicationSpecs.REPL_SET_GET_CONFIG
+                        .withParser(ReplicaSetCommands::configFields)
+                        .handle((_, _) -> config()),
+                ReplicationSpecs.REPL_SET_RECONFIG.withParser(this::reconfig).handle(this::reconfig),
+                ReplicationSpecs.REPL_SET_STEP_DOWN
+                        .withParser(ReplicaSetCommands::stepDown)
+                        .handle(this::stepDown),
+                ReplicationSpecs.REPL_SET_SYNC_FROM
+                        .withParser(Fields::ownString)
+                        .handle((from, _) -> syncFrom(from)),
+                ReplicationSpecs.REPL_SET_FREEZE
+                        .withParser(ReplicaSetCommands::seconds)
+                        .handle(this::freeze),
+                ReplicationSpecs.REPL_SET_MAINTENANCE
+                        .withParser(fields -> isTrue(fields.own()))
+                        .handle((out, _) -> maintain(out)),
+                ReplicationSpecs.REPL_SET_RESIZE_OPLOG
+                        .withParser(ReplicaSetCommands::resize)
+                        .handle(this::resizeOplog),
+                ReplicationSpecs.REPL_SET_GET_RBID
+                        .withParser(_ -> 1)
+                        .handle((_, _) -> new BsonDocument("rbid", new BsonInt32(MemberSections.ROLLBACKS))),
+                ReplicationSpecs.IS_SELF.withParser(_ -> 1).handle((_, _) -> self()),
+                CommandSpec.internal("_ostrakaRaft", CommandRequirements.Kind.CONTROL, ReplicaSetCommands::body)
+                        .handle(this::raft),
+                CommandSpec.internal("_ostrakaJoin", CommandRequirements.Kind.CONTROL, ReplicaSetCommands::join)
+                        .handle(this::join),
+                CommandSpec.internal("_ostrakaPromise", CommandRequirements.Kind.CONTROL, ReplicaSetCommands::promise)
+                        .handle(this::promise),
+                CommandSpec.internal("_ostrakaNoop", CommandRequirements.Kind.CONTROL, _ -> 1)
+                        .handle((_, operation) -> noop(operation)),
+                CommandSpec.internal("_ostrakaKeep", CommandRequirements.Kind.CONTROL, ReplicaSetCommands::time)
+                        .handle(this::keep),
+                CommandSpec.internal("_ostrakaReach", CommandRequirements.Kind.CONTROL, ReplicaSetCommands::time)
+                        .handle(this::reach),
+                CommandSpec.internal(
+                                "_ostrakaMember",
+                                CommandRequirements.Kind.CONTROL,
+                                fields -> fields.string("expected").map(UUID::fromString))
+                        .handle((expected, _) -> set.about(expected)));
     }
 
     private Optional<SetConfig> initiate(Fields fields) {

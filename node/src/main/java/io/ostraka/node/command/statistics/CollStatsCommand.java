@@ -3,9 +3,9 @@ package io.ostraka.node.command.statistics;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -13,7 +13,6 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.member.Member;
 import io.ostraka.query.value.Values;
-import java.util.List;
 import org.bson.BsonValue;
 
 /**
@@ -21,34 +20,19 @@ import org.bson.BsonValue;
  *
  * <pre>{ collStats: name, scale? }  →  { ns, size, count, avgObjSize, storageSize, nindexes, totalIndexSize, indexSizes, … }</pre>
  */
-public final class CollStatsCommand implements Command<CollStatsCommand.Request> {
+public final class CollStatsCommand extends DeclaredCommand<CollStatsCommand.Request> {
     record Request(Namespace namespace, int scale) {}
 
     private final SnapshotOpener reading;
     private final CollectionStats stats;
 
     public CollStatsCommand(Member member) {
+        super(DiagnosticSpecs.COLL_STATS.withParser(CollStatsCommand::parseRequest));
         reading = new SnapshotOpener(member);
         stats = new CollectionStats(member);
     }
 
-    @Override
-    public String name() {
-        return "collStats";
-    }
-
-    @Override
-    public List<String> aliases() {
-        return List.of("collstats");
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.read("collStats");
-    }
-
-    @Override
-    public Request parse(Fields fields) {
+    private static Request parseRequest(Fields fields) {
         return new Request(
                 new Namespace(fields.database(), fields.checkedCollection(fields.ownString())), scale(fields));
     }

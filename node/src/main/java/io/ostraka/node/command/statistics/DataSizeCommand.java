@@ -2,9 +2,9 @@ package io.ostraka.node.command.statistics;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -18,7 +18,6 @@ import io.ostraka.node.member.Member;
 import io.ostraka.node.view.KeyWalk;
 import io.ostraka.node.view.View;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -31,7 +30,7 @@ import java.util.Optional;
  *
  * With {@code estimate} documents count with the average size and are not read.
  */
-public final class DataSizeCommand implements Command<DataSizeCommand.Request> {
+public final class DataSizeCommand extends DeclaredCommand<DataSizeCommand.Request> {
     record Request(
             Namespace namespace,
             Optional<RawDocument> keyPattern,
@@ -45,27 +44,12 @@ public final class DataSizeCommand implements Command<DataSizeCommand.Request> {
     private final SnapshotOpener reading;
 
     public DataSizeCommand(Member member) {
+        super(DiagnosticSpecs.DATA_SIZE.withParser(DataSizeCommand::parseRequest));
         this.member = member;
         reading = new SnapshotOpener(member);
     }
 
-    @Override
-    public String name() {
-        return "dataSize";
-    }
-
-    @Override
-    public List<String> aliases() {
-        return List.of("datasize");
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.database("find", CommandRequirements.Kind.READ);
-    }
-
-    @Override
-    public Request parse(Fields fields) {
+    private static Request parseRequest(Fields fields) {
         Request request = new Request(
                 Namespace.parse(fields.ownString()),
                 fields.document("keyPattern"),

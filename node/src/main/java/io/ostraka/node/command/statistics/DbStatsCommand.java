@@ -1,8 +1,8 @@
 package io.ostraka.node.command.statistics;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -28,7 +28,7 @@ import org.bson.BsonInt64;
  * So that each collection counts once, a router sends {@code counted: {others, names}}, and the shard replies with
  * {@code counted: {collections, views, indexes}} for those names or for all others.
  */
-public final class DbStatsCommand implements Command<DbStatsCommand.Request> {
+public final class DbStatsCommand extends DeclaredCommand<DbStatsCommand.Request> {
     record Request(String database, int scale, boolean free, Optional<Counted> counted) {}
 
     private record Counted(boolean others, Set<String> names) {
@@ -63,27 +63,12 @@ public final class DbStatsCommand implements Command<DbStatsCommand.Request> {
     private final CollectionStats stats;
 
     public DbStatsCommand(Member member) {
+        super(DiagnosticSpecs.DB_STATS.withParser(DbStatsCommand::parseRequest));
         this.member = member;
         stats = new CollectionStats(member);
     }
 
-    @Override
-    public String name() {
-        return "dbStats";
-    }
-
-    @Override
-    public List<String> aliases() {
-        return List.of("dbstats");
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.database("dbStats", CommandRequirements.Kind.READ);
-    }
-
-    @Override
-    public Request parse(Fields fields) {
+    private static Request parseRequest(Fields fields) {
         return new Request(
                 fields.database(),
                 CollStatsCommand.scale(fields),

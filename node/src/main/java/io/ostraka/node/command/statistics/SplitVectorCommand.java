@@ -3,9 +3,9 @@ package io.ostraka.node.command.statistics;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -35,7 +35,7 @@ import org.bson.BsonDocument;
  * Chunks are about half the given size, estimated from the average document size. {@code force} returns the median
  * key. Equal keys are never split.
  */
-public final class SplitVectorCommand implements Command<SplitVectorCommand.Request> {
+public final class SplitVectorCommand extends DeclaredCommand<SplitVectorCommand.Request> {
     record Request(
             Namespace namespace,
             RawDocument keyPattern,
@@ -49,21 +49,11 @@ public final class SplitVectorCommand implements Command<SplitVectorCommand.Requ
     private final SnapshotOpener reading;
 
     public SplitVectorCommand(Member member) {
+        super(ShardingSpecs.SPLIT_VECTOR.withParser(SplitVectorCommand::parseRequest));
         reading = new SnapshotOpener(member);
     }
 
-    @Override
-    public String name() {
-        return "splitVector";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.database("splitVector", CommandRequirements.Kind.READ);
-    }
-
-    @Override
-    public Request parse(Fields fields) {
+    private static Request parseRequest(Fields fields) {
         long bytes = fields.countLong("maxChunkSizeBytes")
                 .orElse(fields.countLong("maxChunkSize").orElse(0) << 20);
         boolean force = fields.bool("force", false);

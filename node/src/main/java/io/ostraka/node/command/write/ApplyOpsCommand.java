@@ -4,8 +4,10 @@ import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.CreateRequest;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -28,27 +30,17 @@ import org.bson.BsonString;
  *
  * <pre>{ applyOps: [ { op: "i" | "u" | "d" | "c" | "n", ns, o, o2?, ui? }, … ] }  →  { applied, results: [ true, … ] }</pre>
  */
-public final class ApplyOpsCommand implements Command<List<RawDocument>> {
+public final class ApplyOpsCommand extends DeclaredCommand<List<RawDocument>> {
     private final CreateCommand create;
     private final Map<String, Command<?>> commands = new HashMap<>();
 
     public ApplyOpsCommand(CreateCommand create, List<Command<?>> commands) {
+        super(CrudSpecs.APPLY_OPS.withParser(ApplyOpsCommand::parseRequest));
         this.create = create;
         commands.forEach(each -> this.commands.put(each.name(), each));
     }
 
-    @Override
-    public String name() {
-        return "applyOps";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.admin("applyOps", CommandRequirements.Kind.WRITE);
-    }
-
-    @Override
-    public List<RawDocument> parse(Fields fields) {
+    private static List<RawDocument> parseRequest(Fields fields) {
         if (fields.bool("alwaysUpsert", false)) {
             throw ErrorCode.NOT_IMPLEMENTED.because("applyOps does not support 'alwaysUpsert'");
         }

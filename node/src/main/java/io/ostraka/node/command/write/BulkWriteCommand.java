@@ -1,14 +1,14 @@
 package io.ostraka.node.command.write;
 
 import io.ostraka.command.cursor.CursorRegistry;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.BulkWriteRequest;
 import io.ostraka.command.request.BulkWriteResults;
 import io.ostraka.command.request.DeleteRequest;
 import io.ostraka.command.request.InsertRequest;
 import io.ostraka.command.request.UpdateRequest;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.command.support.FirstBatch;
@@ -21,32 +21,18 @@ import io.ostraka.node.command.support.FirstBatch;
  *   →  { cursor: { firstBatch: [ { ok, idx, n, nModified?, upserted?, code?, errmsg? } ], … }, nErrors, nInserted, … }
  * </pre>
  */
-public final class BulkWriteCommand implements Command<BulkWriteRequest> {
+public final class BulkWriteCommand extends DeclaredCommand<BulkWriteRequest> {
     private final InsertCommand insert;
     private final UpdateCommand update;
     private final DeleteCommand delete;
     private final CursorRegistry cursors;
 
     public BulkWriteCommand(InsertCommand insert, UpdateCommand update, DeleteCommand delete, CursorRegistry cursors) {
+        super(CrudSpecs.BULK_WRITE);
         this.insert = insert;
         this.update = update;
         this.delete = delete;
         this.cursors = cursors;
-    }
-
-    @Override
-    public String name() {
-        return "bulkWrite";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.admin("bulkWrite", CommandRequirements.Kind.WRITE);
-    }
-
-    @Override
-    public BulkWriteRequest parse(Fields fields) {
-        return BulkWriteRequest.parse(fields);
     }
 
     @Override

@@ -1,9 +1,8 @@
 package io.ostraka.node.command.write;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.DeleteRequest;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -26,28 +25,14 @@ import java.util.Optional;
  *
  * <pre>{ delete: name, deletes: [ { q, limit: 0|1, hint? }, … ], ordered? }  →  { n, writeErrors? }</pre>
  */
-public final class DeleteCommand implements Command<DeleteRequest> {
+public final class DeleteCommand extends DeclaredCommand<DeleteRequest> {
     private final Member member;
     private final UpdateExecutor changing;
 
     public DeleteCommand(Member member) {
+        super(CrudSpecs.DELETE);
         this.member = member;
         changing = new UpdateExecutor(member);
-    }
-
-    @Override
-    public String name() {
-        return "delete";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.write("remove");
-    }
-
-    @Override
-    public DeleteRequest parse(Fields fields) {
-        return DeleteRequest.parse(fields);
     }
 
     public static FindQuery query(DeleteRequest.Statement statement, Variables variables, Collation collation) {

@@ -1,9 +1,8 @@
 package io.ostraka.node.command.write;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.FindAndModifyRequest;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
@@ -34,33 +33,14 @@ import org.bson.BsonNull;
  *   →  { lastErrorObject: { n, updatedExisting?, upserted? }, value: document or null }
  * </pre>
  */
-public final class FindAndModifyCommand implements Command<FindAndModifyRequest> {
+public final class FindAndModifyCommand extends DeclaredCommand<FindAndModifyRequest> {
     private final Member member;
     private final UpdateExecutor changing;
 
     public FindAndModifyCommand(Member member) {
+        super(CrudSpecs.FIND_AND_MODIFY);
         this.member = member;
         changing = new UpdateExecutor(member);
-    }
-
-    @Override
-    public String name() {
-        return "findAndModify";
-    }
-
-    @Override
-    public List<String> aliases() {
-        return List.of("findandmodify");
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.write("findAndModify");
-    }
-
-    @Override
-    public FindAndModifyRequest parse(Fields fields) {
-        return FindAndModifyRequest.parse(fields);
     }
 
     public static FindQuery query(FindAndModifyRequest request, Variables variables, Collation collation) {

@@ -2,10 +2,9 @@ package io.ostraka.node.command.write;
 
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.InsertRequest;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -28,28 +27,14 @@ import java.util.Optional;
  *
  * An ordered insert stops at its first error. A missing collection is created.
  */
-public final class InsertCommand implements Command<InsertRequest> {
+public final class InsertCommand extends DeclaredCommand<InsertRequest> {
     private static final RawDocument ONE = new RawBuilder().put("n", 1).build();
 
     private final Member member;
 
     public InsertCommand(Member member) {
+        super(CrudSpecs.INSERT);
         this.member = member;
-    }
-
-    @Override
-    public String name() {
-        return "insert";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.write("insert");
-    }
-
-    @Override
-    public InsertRequest parse(Fields fields) {
-        return InsertRequest.parse(fields);
     }
 
     @Override

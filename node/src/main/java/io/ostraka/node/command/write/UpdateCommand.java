@@ -1,10 +1,9 @@
 package io.ostraka.node.command.write;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.Bypass;
 import io.ostraka.command.request.UpdateRequest;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -30,28 +29,14 @@ import java.util.Optional;
  *   →  { n, nModified, upserted: [ { index, _id } ]?, writeErrors? }
  * </pre>
  */
-public final class UpdateCommand implements Command<UpdateRequest> {
+public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
     private final Member member;
     private final UpdateExecutor changing;
 
     public UpdateCommand(Member member) {
+        super(CrudSpecs.UPDATE);
         this.member = member;
         changing = new UpdateExecutor(member);
-    }
-
-    @Override
-    public String name() {
-        return "update";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.write("update");
-    }
-
-    @Override
-    public UpdateRequest parse(Fields fields) {
-        return UpdateRequest.parse(fields);
     }
 
     public static FindQuery query(UpdateRequest.Statement statement, Variables variables, Collation collation) {

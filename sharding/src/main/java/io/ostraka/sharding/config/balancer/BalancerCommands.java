@@ -5,12 +5,12 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.sharding.balancer.BalancerPolicy;
 import io.ostraka.sharding.balancer.ClusterState;
 import io.ostraka.sharding.catalog.CollectionRow;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.ShardingSettings;
@@ -48,14 +48,19 @@ public final class BalancerCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of("balancerStart", CommandRequirements.Kind.WRITE, _ -> 1, this::start),
-                InternalCommand.of("balancerStop", CommandRequirements.Kind.WRITE, _ -> 1, this::stop),
-                InternalCommand.of("balancerStatus", CommandRequirements.Kind.READ, _ -> 1, this::status),
-                InternalCommand.of(
-                        "balancerCollectionStatus",
-                        CommandRequirements.Kind.READ,
-                        fields -> Namespace.parse(fields.ownString()),
-                        this::collectionStatus));
+                ShardingSpecs.BALANCER_START
+                        .forwarded(CommandRequirements.Kind.WRITE)
+                        .withParser(_ -> 1)
+                        .handle(this::start),
+                ShardingSpecs.BALANCER_STOP
+                        .forwarded(CommandRequirements.Kind.WRITE)
+                        .withParser(_ -> 1)
+                        .handle(this::stop),
+                ShardingSpecs.BALANCER_STATUS.forwarded().withParser(_ -> 1).handle(this::status),
+                ShardingSpecs.BALANCER_COLLECTION_STATUS
+                        .forwarded()
+                        .withParser(fields -> Namespace.parse(fields.ownString()))
+                        .handle(this::collectionStatus));
     }
 
     private BsonDocument start(int one, Operation operation) {

@@ -5,15 +5,14 @@ import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.balancer.Zone;
 import io.ostraka.sharding.catalog.ChunkMerges;
 import io.ostraka.sharding.catalog.CollectionRow;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.ShardingSettings;
 import io.ostraka.sharding.config.zones.Zones;
@@ -56,16 +55,14 @@ public final class CollectionBalancingCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of(
-                        "configureCollectionBalancing",
-                        CommandRequirements.Kind.WRITE,
-                        CollectionBalancingCommands::balancing,
-                        this::configure),
-                InternalCommand.of(
-                        "mergeAllChunksOnShard",
-                        CommandRequirements.Kind.WRITE,
-                        CollectionBalancingCommands::merging,
-                        this::merge));
+                ShardingSpecs.CONFIGURE_COLLECTION_BALANCING
+                        .forwarded()
+                        .withParser(CollectionBalancingCommands::balancing)
+                        .handle(this::configure),
+                ShardingSpecs.MERGE_ALL_CHUNKS_ON_SHARD
+                        .forwarded()
+                        .withParser(CollectionBalancingCommands::merging)
+                        .handle(this::merge));
     }
 
     private static BalancingRequest balancing(Fields fields) {

@@ -9,8 +9,8 @@ import static io.ostraka.core.error.ErrorCode.MOVE_CHUNK_FIND_WITHOUT_KEY;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
@@ -19,7 +19,6 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.CollectionRow;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.protocol.ChunkRequests.SplitPointsRequest;
 import java.util.ArrayList;
@@ -90,21 +89,26 @@ public final class ChunkCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of("split", CommandRequirements.Kind.WRITE, ChunkCommands::splitRequest, this::split),
-                InternalCommand.of(
-                        "mergeChunks",
-                        CommandRequirements.Kind.WRITE,
-                        fields -> new MergeRequest(Namespace.parse(fields.ownString()), Target.of(fields)),
-                        this::merge),
-                InternalCommand.of(
-                        "clearJumboFlag",
-                        CommandRequirements.Kind.WRITE,
-                        fields -> new MergeRequest(Namespace.parse(fields.ownString()), Target.of(fields)),
-                        this::clearJumbo),
-                InternalCommand.spelled(
-                        "moveChunk", CommandRequirements.Kind.WRITE, ChunkCommands::moveRequest, this::moveChunk),
-                InternalCommand.of(
-                        "moveRange", CommandRequirements.Kind.WRITE, ChunkCommands::rangeRequest, this::moveRange));
+                ShardingSpecs.SPLIT
+                        .forwarded()
+                        .withParser(ChunkCommands::splitRequest)
+                        .handle(this::split),
+                ShardingSpecs.MERGE_CHUNKS
+                        .forwarded()
+                        .withParser(fields -> new MergeRequest(Namespace.parse(fields.ownString()), Target.of(fields)))
+                        .handle(this::merge),
+                ShardingSpecs.CLEAR_JUMBO_FLAG
+                        .forwarded()
+                        .withParser(fields -> new MergeRequest(Namespace.parse(fields.ownString()), Target.of(fields)))
+                        .handle(this::clearJumbo),
+                ShardingSpecs.MOVE_CHUNK
+                        .forwarded()
+                        .withParser(ChunkCommands::moveRequest)
+                        .handle(this::moveChunk),
+                ShardingSpecs.MOVE_RANGE
+                        .forwarded()
+                        .withParser(ChunkCommands::rangeRequest)
+                        .handle(this::moveRange));
     }
 
     private static SplitRequest splitRequest(Fields fields) {

@@ -2,9 +2,9 @@ package io.ostraka.sharding.config.chunks;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.sharding.catalog.ChunkRow;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.protocol.ChunkRequests.CommitSplitRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.MarkJumboRequest;
@@ -44,38 +44,25 @@ public final class ChunkCommitCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of(
-                        CommitSplitRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        CommitSplitRequest::parse,
-                        this::split),
-                InternalCommand.of(
-                        MarkJumboRequest.NAME, CommandRequirements.Kind.WRITE, MarkJumboRequest::parse, this::jumbo),
-                InternalCommand.of(
-                        CommitMoveRequest.NAME,
-                        CommandRequirements.Kind.CONTROL,
-                        CommitMoveRequest::parse,
-                        (request, _) -> decision(services.plans()
+                CommandSpec.internal(CommitSplitRequest.NAME, CommandRequirements.Kind.WRITE, CommitSplitRequest::parse)
+                        .handle(this::split),
+                CommandSpec.internal(MarkJumboRequest.NAME, CommandRequirements.Kind.WRITE, MarkJumboRequest::parse)
+                        .handle(this::jumbo),
+                CommandSpec.internal(CommitMoveRequest.NAME, CommandRequirements.Kind.CONTROL, CommitMoveRequest::parse)
+                        .handle((request, _) -> decision(services.plans()
                                 .commit(request.plan(), request.details())
                                 .name())),
-                InternalCommand.of(
-                        SettleMoveRequest.NAME,
-                        CommandRequirements.Kind.CONTROL,
-                        SettleMoveRequest::parse,
-                        (request, _) -> decision(services.plans()
+                CommandSpec.internal(SettleMoveRequest.NAME, CommandRequirements.Kind.CONTROL, SettleMoveRequest::parse)
+                        .handle((request, _) -> decision(services.plans()
                                 .settle(request.plan(), request.reason())
                                 .name())),
-                InternalCommand.of(
-                        MoveDecisionRequest.NAME,
-                        CommandRequirements.Kind.CONTROL,
-                        MoveDecisionRequest::parse,
-                        (request, _) -> decision(
+                CommandSpec.internal(
+                                MoveDecisionRequest.NAME, CommandRequirements.Kind.CONTROL, MoveDecisionRequest::parse)
+                        .handle((request, _) -> decision(
                                 services.plans().decision(request.plan()).name())),
-                InternalCommand.of(
-                        MoveTopChunkRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        MoveTopChunkRequest::parse,
-                        this::moveTop));
+                CommandSpec.internal(
+                                MoveTopChunkRequest.NAME, CommandRequirements.Kind.WRITE, MoveTopChunkRequest::parse)
+                        .handle(this::moveTop));
     }
 
     private BsonDocument split(CommitSplitRequest request, Operation operation) {

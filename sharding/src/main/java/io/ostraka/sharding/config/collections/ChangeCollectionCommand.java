@@ -5,12 +5,12 @@ import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.request.CatalogRequests.ChangeCollectionRequest;
 import io.ostraka.command.request.CollectionUuid;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.sharding.catalog.CollectionRow;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.ChangeCollection;
@@ -39,11 +39,9 @@ public final class ChangeCollectionCommand {
     }
 
     public static Command<?> of(ConfigServices services) {
-        return InternalCommand.of(
-                ChangeCollectionRequest.NAME,
-                CommandRequirements.Kind.WRITE,
-                ChangeCollectionRequest::parse,
-                new ChangeCollectionCommand(services)::run);
+        return CommandSpec.internal(
+                        ChangeCollectionRequest.NAME, CommandRequirements.Kind.WRITE, ChangeCollectionRequest::parse)
+                .handle(new ChangeCollectionCommand(services)::run);
     }
 
     private BsonDocument run(ChangeCollectionRequest request, Operation operation) {

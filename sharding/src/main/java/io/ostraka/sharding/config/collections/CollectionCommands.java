@@ -8,17 +8,18 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.request.CatalogRequests.ClusterDropCollectionRequest;
 import io.ostraka.command.request.CatalogRequests.ClusterDropDatabaseRequest;
 import io.ostraka.command.request.CatalogRequests.ClusterRenameRequest;
 import io.ostraka.command.request.CollectionUuid;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ShardRow;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.resharding.ReshardingOperations;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
@@ -54,30 +55,27 @@ public final class CollectionCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of(
-                        ClusterDropCollectionRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        ClusterDropCollectionRequest::parse,
-                        (request, operation) -> new BsonDocument(
+                CommandSpec.internal(
+                                ClusterDropCollectionRequest.NAME,
+                                CommandRequirements.Kind.WRITE,
+                                ClusterDropCollectionRequest::parse)
+                        .handle((request, operation) -> new BsonDocument(
                                 "dropped",
                                 BsonBoolean.valueOf(
                                         drop(request.namespace(), CollectionUuid.of(operation), operation)))),
-                InternalCommand.of(
-                        ClusterDropDatabaseRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        ClusterDropDatabaseRequest::parse,
-                        (request, operation) -> dropDatabase(request.database(), operation)),
-                InternalCommand.of(
-                        ClusterRenameRequest.NAME,
-                        CommandRequirements.Kind.WRITE,
-                        ClusterRenameRequest::parse,
-                        this::rename),
-                InternalCommand.of(
-                        "setAllowMigrations",
-                        CommandRequirements.Kind.WRITE,
-                        fields -> new SwitchRequest(
-                                Namespace.parse(fields.ownString()), fields.bool("allowMigrations", true)),
-                        this::allowMigrations));
+                CommandSpec.internal(
+                                ClusterDropDatabaseRequest.NAME,
+                                CommandRequirements.Kind.WRITE,
+                                ClusterDropDatabaseRequest::parse)
+                        .handle((request, operation) -> dropDatabase(request.database(), operation)),
+                CommandSpec.internal(
+                                ClusterRenameRequest.NAME, CommandRequirements.Kind.WRITE, ClusterRenameRequest::parse)
+                        .handle(this::rename),
+                ShardingSpecs.SET_ALLOW_MIGRATIONS
+                        .forwarded()
+                        .withParser(fields -> new SwitchRequest(
+                                Namespace.parse(fields.ownString()), fields.bool("allowMigrations", true)))
+                        .handle(this::allowMigrations));
     }
 
     /** All shards, in an order that ends with the one that tells of the change. */

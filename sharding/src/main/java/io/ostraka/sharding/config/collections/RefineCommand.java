@@ -3,10 +3,10 @@ package io.ostraka.sharding.config.collections;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.CollectionUuid;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Generation;
@@ -29,27 +29,17 @@ import org.bson.BsonDocument;
  * No document moves: bounds get MinKey for the new fields, in a new generation. Each shard with chunks needs an index
  * that begins with the new key. The same key again changes nothing.
  */
-public final class RefineCommand implements Command<RefineCommand.Request> {
+public final class RefineCommand extends DeclaredCommand<RefineCommand.Request> {
     record Request(Namespace namespace, ShardKey key, boolean checkUniqueness) {}
 
     private final ConfigServices services;
 
     public RefineCommand(ConfigServices services) {
+        super(ShardingSpecs.REFINE_COLLECTION_SHARD_KEY.forwarded().withParser(RefineCommand::parseRequest));
         this.services = services;
     }
 
-    @Override
-    public String name() {
-        return "refineCollectionShardKey";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.internal(CommandRequirements.Kind.WRITE);
-    }
-
-    @Override
-    public Request parse(Fields fields) {
+    private static Request parseRequest(Fields fields) {
         CollectionUuid.parse(fields);
         return new Request(
                 Namespace.parse(fields.ownString()),

@@ -3,9 +3,9 @@ package io.ostraka.sharding.config.collections;
 import static io.ostraka.core.error.ErrorCode.ALREADY_INITIALIZED;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -34,7 +34,7 @@ import org.bson.BsonString;
  * by the key, which may then be left out, is resharded by the same key with the defaults, while it is read and written. Defaults
  * are given once. Asking again for what is there changes nothing.
  */
-public final class SetShardKeyCommand implements Command<SetShardKeyCommand.Request> {
+public final class SetShardKeyCommand extends DeclaredCommand<SetShardKeyCommand.Request> {
     /** @param key empty for the one the collection has */
     record Request(Namespace namespace, Optional<ShardKey> key, BsonDocument defaults) {}
 
@@ -43,23 +43,13 @@ public final class SetShardKeyCommand implements Command<SetShardKeyCommand.Requ
     private final ReshardCommands resharding;
 
     public SetShardKeyCommand(ConfigServices services, ShardCollectionCommand sharding, ReshardCommands resharding) {
+        super(ShardingSpecs.SET_SHARD_KEY.forwarded().withParser(SetShardKeyCommand::parseRequest));
         this.services = services;
         this.sharding = sharding;
         this.resharding = resharding;
     }
 
-    @Override
-    public String name() {
-        return "setShardKey";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.internal(CommandRequirements.Kind.WRITE);
-    }
-
-    @Override
-    public Request parse(Fields fields) {
+    private static Request parseRequest(Fields fields) {
         BsonDocument defaults = fields.requiredDocument("default").toBson();
         if (defaults.isEmpty()) {
             throw INVALID_OPTIONS.because(

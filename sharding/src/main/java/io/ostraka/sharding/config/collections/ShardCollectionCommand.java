@@ -7,10 +7,10 @@ import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.CollectionUuid;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
@@ -53,7 +53,7 @@ import org.bson.BsonType;
  * <p>Where zones were made before, a collection without documents begins with chunks that lie in them; with
  * {@code presplitHashedZones} there is one for each shard of a zone.
  */
-public final class ShardCollectionCommand implements Command<ShardCollectionCommand.Request> {
+public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectionCommand.Request> {
 
     /** How often it begins again because the tracked collection it began with is gone. */
     private static final int BEGINNINGS = 20;
@@ -118,27 +118,12 @@ public final class ShardCollectionCommand implements Command<ShardCollectionComm
     private final Zones zones;
 
     public ShardCollectionCommand(ConfigServices services, Zones zones) {
+        super(ShardingSpecs.SHARD_COLLECTION.forwarded().withParser(ShardCollectionCommand::parseRequest));
         this.services = services;
         this.zones = zones;
     }
 
-    @Override
-    public String name() {
-        return "shardCollection";
-    }
-
-    @Override
-    public List<String> aliases() {
-        return List.of("shardcollection");
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.internal(CommandRequirements.Kind.WRITE);
-    }
-
-    @Override
-    public Request parse(Fields fields) {
+    private static Request parseRequest(Fields fields) {
         Optional<BsonDocument> collation = fields.document("collation").map(RawDocument::toBson);
         if (collation.isPresent()
                 && !new BsonString("simple").equals(collation.get().get("locale"))) {

@@ -2,13 +2,13 @@ package io.ostraka.sharding.config.consistency;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.request.CatalogRequests.CheckMetadataRequest;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ShardRow;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.consistency.Inconsistency;
@@ -55,11 +55,9 @@ public final class CheckMetadataCommand {
     }
 
     public static Command<?> of(ConfigServices services) {
-        return InternalCommand.of(
-                CheckMetadataRequest.NAME,
-                CommandRequirements.Kind.READ,
-                CheckMetadataRequest::parse,
-                new CheckMetadataCommand(services)::run);
+        return CommandSpec.internal(
+                        CheckMetadataRequest.NAME, CommandRequirements.Kind.READ, CheckMetadataRequest::parse)
+                .handle(new CheckMetadataCommand(services)::run);
     }
 
     /** How many collections of a database have not the same indexes on all shards that own some of them. */

@@ -2,9 +2,9 @@ package io.ostraka.sharding.config.databases;
 
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
@@ -25,32 +25,17 @@ import org.bson.BsonString;
  *
  * See {@link MovePrimary}, {@link PrimaryMoves}. Asking again waits for the end of what is under way.
  */
-public final class MovePrimaryCommand implements Command<MovePrimaryCommand.Request> {
+public final class MovePrimaryCommand extends DeclaredCommand<MovePrimaryCommand.Request> {
     record Request(String database, ShardId to) {}
 
     private final ConfigServices services;
 
     public MovePrimaryCommand(ConfigServices services) {
+        super(ShardingSpecs.MOVE_PRIMARY.forwarded().withParser(MovePrimaryCommand::parseRequest));
         this.services = services;
     }
 
-    @Override
-    public String name() {
-        return "movePrimary";
-    }
-
-    @Override
-    public List<String> aliases() {
-        return List.of("moveprimary");
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.internal(CommandRequirements.Kind.WRITE);
-    }
-
-    @Override
-    public Request parse(Fields fields) {
+    private static Request parseRequest(Fields fields) {
         Namespace.checkDatabase(fields.ownString());
         return new Request(fields.ownString(), new ShardId(fields.requiredString("to")));
     }

@@ -6,7 +6,9 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
@@ -16,7 +18,6 @@ import io.ostraka.sharding.balancer.ClusterState;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ReshardPlan.Purpose;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
@@ -62,35 +63,30 @@ public final class MoveCollectionCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of(
-                        "moveCollection",
-                        CommandRequirements.Kind.WRITE,
-                        fields -> new Request(
+                ShardingSpecs.MOVE_COLLECTION
+                        .forwarded()
+                        .withParser(fields -> new Request(
                                 Namespace.parse(fields.ownString()),
-                                Optional.of(new ShardId(fields.requiredString("toShard")))),
-                        this::move),
-                InternalCommand.of(
-                        "unshardCollection",
-                        CommandRequirements.Kind.WRITE,
-                        fields -> new Request(
+                                Optional.of(new ShardId(fields.requiredString("toShard")))))
+                        .handle(this::move),
+                ShardingSpecs.UNSHARD_COLLECTION
+                        .forwarded()
+                        .withParser(fields -> new Request(
                                 Namespace.parse(fields.ownString()),
-                                fields.string("toShard").map(ShardId::new)),
-                        this::unshard),
-                InternalCommand.of(
-                        "untrackUnshardedCollection",
-                        CommandRequirements.Kind.WRITE,
-                        fields -> Namespace.parse(fields.ownString()),
-                        this::untrack),
-                abort("abortMoveCollection", Purpose.MOVE),
-                abort("abortUnshardCollection", Purpose.UNSHARD));
+                                fields.string("toShard").map(ShardId::new)))
+                        .handle(this::unshard),
+                ShardingSpecs.UNTRACK_UNSHARDED_COLLECTION
+                        .forwarded()
+                        .withParser(fields -> Namespace.parse(fields.ownString()))
+                        .handle(this::untrack),
+                abort(ShardingSpecs.ABORT_MOVE_COLLECTION, Purpose.MOVE),
+                abort(ShardingSpecs.ABORT_UNSHARD_COLLECTION, Purpose.UNSHARD));
     }
 
-    private Command<?> abort(String name, Purpose purpose) {
-        return InternalCommand.of(
-                name,
-                CommandRequirements.Kind.WRITE,
-                fields -> Namespace.parse(fields.ownString()),
-                (namespace, operation) -> {
+    private Command<?> abort(CommandSpec<Fields> spec, Purpose purpose) {
+        return spec.forwarded()
+                .withParser(fields -> Namespace.parse(fields.ownString()))
+                .handle((namespace, operation) -> {
                     copies.abort(namespace, purpose, operation);
                     return new BsonDocument();
                 });

@@ -4,14 +4,15 @@ import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.CollectionUuid;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ReshardPlan.Purpose;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.HashSelection;
@@ -58,37 +59,36 @@ public final class ReshardCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of(
-                        "reshardCollection", CommandRequirements.Kind.WRITE, ReshardCommands::request, this::reshard),
-                InternalCommand.of(
-                        "abortReshardCollection",
-                        CommandRequirements.Kind.WRITE,
-                        fields -> Namespace.parse(fields.ownString()),
-                        (namespace, operation) -> {
+                ShardingSpecs.RESHARD_COLLECTION
+                        .forwarded()
+                        .withParser(ReshardCommands::request)
+                        .handle(this::reshard),
+                ShardingSpecs.ABORT_RESHARD_COLLECTION
+                        .forwarded()
+                        .withParser(fields -> Namespace.parse(fields.ownString()))
+                        .handle((namespace, operation) -> {
                             copies.abort(namespace, Purpose.RESHARD, operation);
                             return new BsonDocument();
                         }),
-                InternalCommand.of(
-                        "commitReshardCollection",
-                        CommandRequirements.Kind.WRITE,
-                        fields -> Namespace.parse(fields.ownString()),
-                        (namespace, _) -> {
+                ShardingSpecs.COMMIT_RESHARD_COLLECTION
+                        .forwarded()
+                        .withParser(fields -> Namespace.parse(fields.ownString()))
+                        .handle((namespace, _) -> {
                             copies.commit(namespace, Purpose.RESHARD);
                             return new BsonDocument();
                         }),
-                InternalCommand.of(
-                        "cleanupReshardCollection",
-                        CommandRequirements.Kind.WRITE,
-                        fields -> Namespace.parse(fields.ownString()),
-                        (namespace, _) -> {
+                ShardingSpecs.CLEANUP_RESHARD_COLLECTION
+                        .forwarded()
+                        .withParser(fields -> Namespace.parse(fields.ownString()))
+                        .handle((namespace, _) -> {
                             copies.cleanUp(namespace);
                             return new BsonDocument();
                         }),
-                InternalCommand.of(
-                        ReshardingIsOpenRequest.NAME,
-                        CommandRequirements.Kind.READ,
-                        ReshardingIsOpenRequest::parse,
-                        (request, _) -> new BsonDocument(
+                CommandSpec.internal(
+                                ReshardingIsOpenRequest.NAME,
+                                CommandRequirements.Kind.READ,
+                                ReshardingIsOpenRequest::parse)
+                        .handle((request, _) -> new BsonDocument(
                                 "open",
                                 BsonBoolean.valueOf(services.reshardings().isOpen(request.plan())))));
     }

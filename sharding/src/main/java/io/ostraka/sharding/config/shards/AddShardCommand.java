@@ -4,10 +4,10 @@ import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.FeatureCompatibilityRequest;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -41,7 +41,7 @@ import org.bson.types.ObjectId;
  * ({@code --shardsvr}) and belong to no other cluster; its databases come along, unless another shard has one of the
  * same name. Asking again changes nothing but the addresses, which follow the set.
  */
-public final class AddShardCommand implements Command<AddShardCommand.Request> {
+public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Request> {
     /** What changes of the list of shards hold; no database has such a name. */
     private static final String SHARDS = "$shards";
 
@@ -53,28 +53,13 @@ public final class AddShardCommand implements Command<AddShardCommand.Request> {
 
     public AddShardCommand(
             ConfigServices services, Supplier<ObjectId> clusterId, Supplier<String> configConnectionString) {
+        super(ShardingSpecs.ADD_SHARD.forwarded().withParser(AddShardCommand::parseRequest));
         this.services = services;
         this.clusterId = clusterId;
         this.configConnectionString = configConnectionString;
     }
 
-    @Override
-    public String name() {
-        return "addShard";
-    }
-
-    @Override
-    public List<String> aliases() {
-        return List.of("addshard");
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.internal(CommandRequirements.Kind.WRITE);
-    }
-
-    @Override
-    public Request parse(Fields fields) {
+    private static Request parseRequest(Fields fields) {
         if (fields.has("maxSize")) {
             throw INVALID_OPTIONS.because("addShard no longer supports maxSize");
         }

@@ -3,12 +3,12 @@ package io.ostraka.sharding.config.shards;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.ShardRow;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.stats.TransitionCounters;
 import java.util.List;
@@ -49,38 +49,37 @@ public final class DrainCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.spelled(
-                        "removeShard",
-                        CommandRequirements.Kind.WRITE,
-                        fields -> new ShardId(fields.ownString()),
-                        (id, operation) -> remove(id, operation)),
-                InternalCommand.of(
-                        "transitionToDedicatedConfigServer",
-                        CommandRequirements.Kind.WRITE,
-                        _ -> ShardId.CONFIG,
-                        (id, operation) -> remove(id, operation)),
-                InternalCommand.of(
-                        "transitionFromDedicatedConfigServer",
-                        CommandRequirements.Kind.WRITE,
-                        _ -> 1,
-                        this::becomeShard),
-                step("startShardDraining", (id, _) -> {
+                ShardingSpecs.REMOVE_SHARD
+                        .forwarded()
+                        .withParser(fields -> new ShardId(fields.ownString()))
+                        .handle((id, operation) -> remove(id, operation)),
+                ShardingSpecs.TRANSITION_TO_DEDICATED_CONFIG_SERVER
+                        .forwarded()
+                        .withParser(_ -> ShardId.CONFIG)
+                        .handle((id, operation) -> remove(id, operation)),
+                ShardingSpecs.TRANSITION_FROM_DEDICATED_CONFIG_SERVER
+                        .forwarded()
+                        .withParser(_ -> 1)
+                        .handle(this::becomeShard),
+                step(ShardingSpecs.START_SHARD_DRAINING, (id, _) -> {
                     boolean unused = draining.start(id);
                 }),
-                step("stopShardDraining", (id, _) -> draining.stop(id)),
-                step("commitShardRemoval", this::commit),
-                InternalCommand.of(
-                        "shardDrainingStatus", CommandRequirements.Kind.READ, DrainCommands::named, this::status),
-                InternalCommand.of(
-                        "getTransitionToDedicatedConfigServerStatus",
-                        CommandRequirements.Kind.READ,
-                        _ -> Optional.of(ShardId.CONFIG),
-                        this::status));
+                step(ShardingSpecs.STOP_SHARD_DRAINING, (id, _) -> draining.stop(id)),
+                step(ShardingSpecs.COMMIT_SHARD_REMOVAL, this::commit),
+                ShardingSpecs.SHARD_DRAINING_STATUS
+                        .forwarded()
+                        .withParser(DrainCommands::named)
+                        .handle(this::status),
+                ShardingSpecs.GET_TRANSITION_TO_DEDICATED_CONFIG_SERVER_STATUS
+                        .forwarded()
+                        .withParser(_ -> Optional.of(ShardId.CONFIG))
+                        .handle(this::status));
     }
 
-    private static Command<?> step(String name, BiConsumer<ShardId, Operation> rule) {
-        return InternalCommand.of(
-                name, CommandRequirements.Kind.WRITE, fields -> new ShardId(fields.ownString()), (id, operation) -> {
+    private static Command<?> step(CommandSpec<Fields> spec, BiConsumer<ShardId, Operation> rule) {
+        return spec.forwarded()
+                .withParser(fields -> new ShardId(fields.ownString()))
+                .handle((id, operation) -> {
                     rule.accept(id, operation);
                     return new BsonDocument();
                 });

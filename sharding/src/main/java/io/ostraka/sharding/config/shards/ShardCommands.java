@@ -3,13 +3,12 @@ package io.ostraka.sharding.config.shards;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ShardRow;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
 import java.util.List;
 import java.util.Optional;
@@ -40,15 +39,17 @@ public final class ShardCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of("listShards", CommandRequirements.Kind.READ, ShardCommands::draining, this::list),
-                InternalCommand.of("getShardMap", CommandRequirements.Kind.READ, _ -> 1, this::map),
-                InternalCommand.spelled(
-                        "enableSharding",
-                        CommandRequirements.Kind.WRITE,
-                        fields -> new EnableRequest(
+                ShardingSpecs.LIST_SHARDS
+                        .forwarded()
+                        .withParser(ShardCommands::draining)
+                        .handle(this::list),
+                ShardingSpecs.GET_SHARD_MAP.forwarded().withParser(_ -> 1).handle(this::map),
+                ShardingSpecs.ENABLE_SHARDING
+                        .forwarded()
+                        .withParser(fields -> new EnableRequest(
                                 fields.ownString(),
-                                fields.string("primaryShard").map(ShardId::new)),
-                        this::enable));
+                                fields.string("primaryShard").map(ShardId::new)))
+                        .handle(this::enable));
     }
 
     private static Optional<Boolean> draining(Fields fields) {

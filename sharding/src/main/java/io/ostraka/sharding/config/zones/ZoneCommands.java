@@ -9,8 +9,8 @@ import static io.ostraka.core.error.ErrorCode.ZONE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.ZONE_STILL_IN_USE;
 
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
@@ -22,7 +22,6 @@ import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ShardRow;
-import io.ostraka.sharding.command.InternalCommand;
 import io.ostraka.sharding.config.services.ConfigServices;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -66,18 +65,18 @@ public final class ZoneCommands {
 
     public List<Command<?>> all() {
         return List.of(
-                InternalCommand.of(
-                        "addShardToZone", CommandRequirements.Kind.WRITE, ZoneCommands::shardRequest, this::add),
-                InternalCommand.of(
-                        "removeShardFromZone",
-                        CommandRequirements.Kind.WRITE,
-                        ZoneCommands::shardRequest,
-                        this::remove),
-                InternalCommand.of(
-                        "updateZoneKeyRange",
-                        CommandRequirements.Kind.WRITE,
-                        ZoneCommands::rangeRequest,
-                        this::update));
+                ShardingSpecs.ADD_SHARD_TO_ZONE
+                        .forwarded()
+                        .withParser(ZoneCommands::shardRequest)
+                        .handle(this::add),
+                ShardingSpecs.REMOVE_SHARD_FROM_ZONE
+                        .forwarded()
+                        .withParser(ZoneCommands::shardRequest)
+                        .handle(this::remove),
+                ShardingSpecs.UPDATE_ZONE_KEY_RANGE
+                        .forwarded()
+                        .withParser(ZoneCommands::rangeRequest)
+                        .handle(this::update));
     }
 
     private static ShardRequest shardRequest(Fields fields) {

@@ -1,0 +1,73 @@
+package io.ostraka.command.spec;
+
+import static io.ostraka.command.dispatch.CommandRequirements.Kind.READ;
+import static io.ostraka.command.dispatch.CommandRequirements.Kind.WRITE;
+import static io.ostraka.command.dispatch.CommandRequirements.admin;
+import static io.ostraka.command.dispatch.CommandRequirements.database;
+import static io.ostraka.command.dispatch.CommandRequirements.read;
+import static io.ostraka.command.dispatch.CommandRequirements.write;
+
+import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.CappedRequest;
+import io.ostraka.command.request.CollModRequest;
+import io.ostraka.command.request.CollectionUuid;
+import io.ostraka.command.request.CreateIndexesRequest;
+import io.ostraka.command.request.CreateRequest;
+import io.ostraka.command.request.DropIndexesRequest;
+import io.ostraka.command.request.ListCollectionsRequest;
+import io.ostraka.command.request.ListDatabasesRequest;
+import io.ostraka.command.request.ListIndexesRequest;
+import io.ostraka.command.request.PlanCacheRequest;
+import io.ostraka.command.request.RenameRequest;
+import io.ostraka.core.placement.Namespace;
+import org.jspecify.annotations.NullMarked;
+
+/** Declarations of commands on databases, collections, indexes and plan caches. */
+@NullMarked
+public final class CatalogSpecs {
+    public static final CommandSpec<CappedRequest> CLONE_COLLECTION_AS_CAPPED =
+            CommandSpec.of("cloneCollectionAsCapped", write("insert")).withParser(CappedRequest::parseClone);
+    public static final CommandSpec<CollModRequest> COLL_MOD =
+            CommandSpec.of("collMod", write("collMod")).withParser(CollModRequest::parse);
+    public static final CommandSpec<CappedRequest> CONVERT_TO_CAPPED =
+            CommandSpec.of("convertToCapped", write("convertToCapped")).withParser(CappedRequest::parseConversion);
+    public static final CommandSpec<CreateRequest> CREATE =
+            CommandSpec.of("create", write("createCollection")).withParser(CreateRequest::parse);
+    public static final CommandSpec<CreateIndexesRequest> CREATE_INDEXES =
+            CommandSpec.of("createIndexes", write("createIndex")).withParser(CreateIndexesRequest::parse);
+    public static final CommandSpec<Namespace> DROP =
+            CommandSpec.of("drop", write("dropCollection")).withParser(CatalogSpecs::parseDrop);
+    public static final CommandSpec<Fields> DROP_DATABASE =
+            CommandSpec.of("dropDatabase", database("dropDatabase", WRITE));
+    public static final CommandSpec<DropIndexesRequest> DROP_INDEXES =
+            CommandSpec.of("dropIndexes", write("dropIndex"), "deleteIndexes").withParser(DropIndexesRequest::parse);
+    public static final CommandSpec<ListCollectionsRequest> LIST_COLLECTIONS = CommandSpec.of(
+                    "listCollections", database("listCollections", READ))
+            .withParser(ListCollectionsRequest::parse);
+    public static final CommandSpec<ListDatabasesRequest> LIST_DATABASES =
+            CommandSpec.of("listDatabases", admin("listDatabases", READ)).withParser(ListDatabasesRequest::parse);
+    public static final CommandSpec<ListIndexesRequest> LIST_INDEXES =
+            CommandSpec.of("listIndexes", read("listIndexes")).withParser(ListIndexesRequest::parse);
+    public static final CommandSpec<PlanCacheRequest> PLAN_CACHE_CLEAR =
+            CommandSpec.of("planCacheClear", read("planCacheWrite")).withParser(PlanCacheRequest::parse);
+    public static final CommandSpec<PlanCacheRequest> PLAN_CACHE_CLEAR_FILTERS = CommandSpec.of(
+                    "planCacheClearFilters", read("planCacheIndexFilter"))
+            .withParser(PlanCacheRequest::parse);
+    public static final CommandSpec<PlanCacheRequest> PLAN_CACHE_LIST_FILTERS =
+            CommandSpec.of("planCacheListFilters", read("planCacheIndexFilter")).withParser(PlanCacheRequest::parse);
+    public static final CommandSpec<PlanCacheRequest> PLAN_CACHE_SET_FILTER =
+            CommandSpec.of("planCacheSetFilter", read("planCacheIndexFilter")).withParser(PlanCacheRequest::parse);
+    public static final CommandSpec<Fields> RE_INDEX = CommandSpec.of("reIndex", write("reIndex"));
+    public static final CommandSpec<RenameRequest> RENAME_COLLECTION =
+            CommandSpec.of("renameCollection", admin("renameCollection", WRITE)).withParser(RenameRequest::parse);
+    public static final CommandSpec<Fields> SET_INDEX_COMMIT_QUORUM =
+            CommandSpec.of("setIndexCommitQuorum", write("createIndex"));
+
+    private CatalogSpecs() {}
+
+    private static Namespace parseDrop(Fields fields) {
+        CollectionUuid.parse(fields);
+        return new Namespace(fields.database(), fields.collection());
+    }
+}

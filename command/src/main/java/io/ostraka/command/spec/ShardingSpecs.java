@@ -1,0 +1,124 @@
+package io.ostraka.command.spec;
+
+import static io.ostraka.command.dispatch.CommandRequirements.Kind.CONTROL;
+import static io.ostraka.command.dispatch.CommandRequirements.Kind.READ;
+import static io.ostraka.command.dispatch.CommandRequirements.Kind.STATELESS;
+import static io.ostraka.command.dispatch.CommandRequirements.Kind.WRITE;
+import static io.ostraka.command.dispatch.CommandRequirements.NOTHING;
+import static io.ostraka.command.dispatch.CommandRequirements.admin;
+import static io.ostraka.command.dispatch.CommandRequirements.database;
+
+import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.command.dispatch.Fields;
+import org.jspecify.annotations.NullMarked;
+
+/** Declarations of sharding commands. */
+@NullMarked
+public final class ShardingSpecs {
+    public static final CommandSpec<Fields> ABORT_MOVE_COLLECTION =
+            CommandSpec.of("abortMoveCollection", admin("abortMoveCollection", WRITE), "abortmovecollection");
+    public static final CommandSpec<Fields> ABORT_RESHARD_COLLECTION =
+            CommandSpec.of("abortReshardCollection", admin("abortReshardCollection", WRITE), "abortreshardcollection");
+    public static final CommandSpec<Fields> ABORT_UNSHARD_COLLECTION =
+            CommandSpec.of("abortUnshardCollection", admin("abortUnshardCollection", WRITE), "abortunshardcollection");
+    public static final CommandSpec<Fields> ADD_SHARD =
+            CommandSpec.of("addShard", admin("addShard", WRITE), "addshard");
+    public static final CommandSpec<Fields> ADD_SHARD_TO_ZONE =
+            CommandSpec.of("addShardToZone", admin("addShardToZone", WRITE), "addshardtozone");
+    public static final CommandSpec<Fields> BALANCER_COLLECTION_STATUS = CommandSpec.of(
+            "balancerCollectionStatus", admin("balancerCollectionStatus", READ), "balancercollectionstatus");
+    public static final CommandSpec<Fields> BALANCER_START =
+            CommandSpec.of("balancerStart", admin("balancerStart", CONTROL), "balancerstart");
+    public static final CommandSpec<Fields> BALANCER_STATUS =
+            CommandSpec.of("balancerStatus", admin("balancerStatus", READ), "balancerstatus");
+    public static final CommandSpec<Fields> BALANCER_STOP =
+            CommandSpec.of("balancerStop", admin("balancerStop", CONTROL), "balancerstop");
+    public static final CommandSpec<Fields> CHECK_METADATA_CONSISTENCY =
+            CommandSpec.of("checkMetadataConsistency", database("checkMetadataConsistency", READ));
+    public static final CommandSpec<Fields> CHECK_SHARDING_INDEX =
+            CommandSpec.of("checkShardingIndex", admin("find", READ));
+    public static final CommandSpec<Fields> CLEANUP_ORPHANED =
+            CommandSpec.of("cleanupOrphaned", admin("cleanupOrphaned", WRITE));
+    public static final CommandSpec<Fields> CLEANUP_RESHARD_COLLECTION = CommandSpec.of(
+            "cleanupReshardCollection", admin("cleanupReshardCollection", WRITE), "cleanupreshardcollection");
+    public static final CommandSpec<Fields> CLEAR_JUMBO_FLAG =
+            CommandSpec.of("clearJumboFlag", admin("clearJumboFlag", WRITE), "clearjumboflag");
+    public static final CommandSpec<Fields> COMMIT_RESHARD_COLLECTION = CommandSpec.of(
+            "commitReshardCollection", admin("commitReshardCollection", WRITE), "commitreshardcollection");
+    public static final CommandSpec<Fields> COMMIT_SHARD_REMOVAL =
+            CommandSpec.of("commitShardRemoval", admin("commitShardRemoval", WRITE), "commitshardremoval");
+    public static final CommandSpec<Fields> CONFIGURE_COLLECTION_BALANCING = CommandSpec.of(
+            "configureCollectionBalancing",
+            admin("configureCollectionBalancing", WRITE),
+            "configurecollectionbalancing");
+    public static final CommandSpec<Fields> ENABLE_SHARDING =
+            CommandSpec.of("enableSharding", admin("enableSharding", WRITE), "enablesharding");
+    public static final CommandSpec<Fields> FLUSH_ROUTER_CONFIG =
+            CommandSpec.of("flushRouterConfig", admin("flushRouterConfig", CONTROL), "flushrouterconfig");
+    public static final CommandSpec<Fields> GET_DATABASE_VERSION =
+            CommandSpec.of("getDatabaseVersion", admin("getDatabaseVersion", READ));
+    public static final CommandSpec<Fields> GET_SHARD_MAP =
+            CommandSpec.of("getShardMap", admin("getShardMap", READ), "getshardmap");
+    public static final CommandSpec<Fields> GET_SHARD_VERSION =
+            CommandSpec.of("getShardVersion", admin("getShardVersion", READ));
+    public static final CommandSpec<Fields> GET_TRANSITION_TO_DEDICATED_CONFIG_SERVER_STATUS = CommandSpec.of(
+            "getTransitionToDedicatedConfigServerStatus",
+            admin("getTransitionToDedicatedConfigServerStatus", READ),
+            "gettransitiontodedicatedconfigserverstatus");
+    public static final CommandSpec<Fields> ISDBGRID = CommandSpec.of("isdbgrid", NOTHING);
+    public static final CommandSpec<Fields> LIST_SHARDS =
+            CommandSpec.of("listShards", admin("listShards", READ), "listshards");
+    public static final CommandSpec<Fields> MERGE_ALL_CHUNKS_ON_SHARD =
+            CommandSpec.of("mergeAllChunksOnShard", admin("mergeAllChunksOnShard", WRITE), "mergeallchunksonshard");
+    public static final CommandSpec<Fields> MERGE_CHUNKS =
+            CommandSpec.of("mergeChunks", admin("mergeChunks", WRITE), "mergechunks");
+    public static final CommandSpec<Fields> MOVE_CHUNK =
+            CommandSpec.of("moveChunk", admin("moveChunk", WRITE), "movechunk");
+    public static final CommandSpec<Fields> MOVE_COLLECTION =
+            CommandSpec.of("moveCollection", admin("moveCollection", WRITE), "movecollection");
+    public static final CommandSpec<Fields> MOVE_PRIMARY =
+            CommandSpec.of("movePrimary", admin("movePrimary", WRITE), "moveprimary");
+    public static final CommandSpec<Fields> MOVE_RANGE =
+            CommandSpec.of("moveRange", admin("moveRange", WRITE), "moverange");
+    public static final CommandSpec<Fields> NETSTAT = CommandSpec.of("netstat", admin("netstat", STATELESS));
+    public static final CommandSpec<Fields> REFINE_COLLECTION_SHARD_KEY = CommandSpec.of(
+            "refineCollectionShardKey", admin("refineCollectionShardKey", WRITE), "refinecollectionshardkey");
+    public static final CommandSpec<Fields> REMOVE_SHARD =
+            CommandSpec.of("removeShard", admin("removeShard", WRITE), "removeshard");
+    public static final CommandSpec<Fields> REMOVE_SHARD_FROM_ZONE =
+            CommandSpec.of("removeShardFromZone", admin("removeShardFromZone", WRITE), "removeshardfromzone");
+    public static final CommandSpec<Fields> RESHARD_COLLECTION =
+            CommandSpec.of("reshardCollection", admin("reshardCollection", WRITE), "reshardcollection");
+    public static final CommandSpec<Fields> SET_ALLOW_MIGRATIONS =
+            CommandSpec.of("setAllowMigrations", admin("setAllowMigrations", WRITE), "setallowmigrations");
+    public static final CommandSpec<Fields> SET_SHARD_KEY =
+            CommandSpec.of("setShardKey", admin("setShardKey", WRITE), "setshardkey");
+    public static final CommandSpec<Fields> SHARD_COLLECTION =
+            CommandSpec.of("shardCollection", admin("shardCollection", WRITE), "shardcollection");
+    public static final CommandSpec<Fields> SHARD_DRAINING_STATUS =
+            CommandSpec.of("shardDrainingStatus", admin("shardDrainingStatus", READ), "sharddrainingstatus");
+    public static final CommandSpec<Fields> SHARDING_STATE =
+            CommandSpec.of("shardingState", admin("shardingState", READ));
+    public static final CommandSpec<Fields> SPLIT = CommandSpec.of("split", admin("split", WRITE));
+    public static final CommandSpec<Fields> SPLIT_VECTOR = CommandSpec.of("splitVector", database("splitVector", READ));
+    public static final CommandSpec<Fields> START_SHARD_DRAINING =
+            CommandSpec.of("startShardDraining", admin("startShardDraining", WRITE), "startsharddraining");
+    public static final CommandSpec<Fields> STOP_SHARD_DRAINING =
+            CommandSpec.of("stopShardDraining", admin("stopShardDraining", WRITE), "stopsharddraining");
+    public static final CommandSpec<Fields> TRANSITION_FROM_DEDICATED_CONFIG_SERVER = CommandSpec.of(
+            "transitionFromDedicatedConfigServer",
+            admin("transitionFromDedicatedConfigServer", WRITE),
+            "transitionfromdedicatedconfigserver");
+    public static final CommandSpec<Fields> TRANSITION_TO_DEDICATED_CONFIG_SERVER = CommandSpec.of(
+            "transitionToDedicatedConfigServer",
+            admin("transitionToDedicatedConfigServer", WRITE),
+            "transitiontodedicatedconfigserver");
+    public static final CommandSpec<Fields> UNSHARD_COLLECTION =
+            CommandSpec.of("unshardCollection", admin("unshardCollection", WRITE), "unshardcollection");
+    public static final CommandSpec<Fields> UNTRACK_UNSHARDED_COLLECTION = CommandSpec.of(
+            "untrackUnshardedCollection", admin("untrackUnshardedCollection", WRITE), "untrackunshardedcollection");
+    public static final CommandSpec<Fields> UPDATE_ZONE_KEY_RANGE =
+            CommandSpec.of("updateZoneKeyRange", admin("updateZoneKeyRange", WRITE), "updatezonekeyrange");
+
+    private ShardingSpecs() {}
+}
