@@ -25,7 +25,8 @@ class StructureTest {
         "sharding",
         "sharding.config",
         "router",
-        "server"
+        "server",
+        "lab"
     };
 
     @TestFactory
@@ -50,7 +51,9 @@ class StructureTest {
                         only("org.xerial.snappy..", "io.ostraka.wire.."),
                         only("com.github.luben..", "io.ostraka.wire.."),
                         only("ch.qos.logback..", "io.ostraka.server.log.."),
-                        only("picocli..", "io.ostraka.server.cli.."),
+                        only("picocli..", "io.ostraka.server.cli..", "io.ostraka.lab.cli.."),
+                        only("com.mongodb..", "io.ostraka.lab.."),
+                        only("io.ostraka.lab.recipe..", "io.ostraka.lab.recipe..", "io.ostraka.lab.cli.."),
                         only("org.snakeyaml..", "io.ostraka.server.options.."),
                         only("io.ostraka.server.cli..", "io.ostraka.server.cli.."))
                 .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(classes)));

@@ -20,6 +20,7 @@ public final class Main {
               cluster   Start a complete sharded cluster in one process
               mongod    Start a standalone server, a shard (--shardsvr) or a config server (--configsvr)
               mongos    Start a router (--configdb SET/HOST:PORT)
+              lab       Compare shard keys on your documents and queries
               test      Run the tests (from a source tree)
               build     Build the server (from a source tree)
               bench     Run benchmarks (from a source tree)

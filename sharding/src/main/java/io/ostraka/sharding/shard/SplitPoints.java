@@ -1,16 +1,15 @@
 package io.ostraka.sharding.shard;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
-import java.util.ArrayList;
-import java.util.Arrays;
+import io.ostraka.sharding.balancer.SplitPointFinder;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.bson.BsonDocument;
 
 /**
@@ -40,9 +39,9 @@ record SplitPoints(List<BsonDocument> points, long entries, long bytes, Optional
             return NONE;
         }
         long mean = Math.max(1, view.totals(entry).bytes() / documents);
-        Walk walk = new Walk(view, index.get(), key, range, Math.max(1, partBytes / mean), operation);
+        Walk walk = new Walk(view, index.get(), key, Math.max(1, partBytes / mean), operation);
         boolean ignored = index.get().walk(view, range, Optional.empty(), walk::visit);
-        return new SplitPoints(walk.points, walk.entries, walk.entries * mean, walk.lastKey());
+        return new SplitPoints(walk.points(), walk.entries, walk.entries * mean, walk.lastKey());
     }
 
     /** The key in the middle of a range, by count; none if the range holds fewer than two keys. */
@@ -53,81 +52,50 @@ record SplitPoints(List<BsonDocument> points, long entries, long bytes, Optional
         if (index.isEmpty() || all.entries < 2) {
             return Optional.empty();
         }
-        Walk walk = new Walk(view, index.get(), key, range, all.entries / 2, operation);
+        Walk walk = new Walk(view, index.get(), key, all.entries / 2, operation);
         boolean ignored = index.get().walk(view, range, Optional.empty(), walk::visit);
-        if (!walk.points.isEmpty()) {
-            return Optional.of(walk.points.getFirst());
+        if (!walk.points().isEmpty()) {
+            return Optional.of(walk.points().getFirst());
         }
         // All keys from the middle on are equal: the first key that differs from the lowest one will do.
-        Walk first = new Walk(view, index.get(), key, range, 1, operation);
+        Walk first = new Walk(view, index.get(), key, 1, operation);
         boolean unusedEnd = index.get().walk(view, range, Optional.empty(), first::visit);
-        return first.points.isEmpty() ? Optional.empty() : Optional.of(first.points.getLast());
+        return first.points().isEmpty()
+                ? Optional.empty()
+                : Optional.of(first.points().getLast());
     }
 
-    /** Counts entries and notes a point each time a part is full and the key changes. One thread. */
+    /** Counts index entries and passes them to a {@link SplitPointFinder}. */
     private static final class Walk {
-        private final View view;
-        private final KeyIndex index;
-        private final ShardKey key;
-        private final KeyRange range;
-        private final long perPart;
+        private final Function<RecordId, Optional<BsonDocument>> boundOf;
+        private final SplitPointFinder<RecordId> finder;
         private final Operation operation;
-        private final List<BsonDocument> points = new ArrayList<>();
         private long entries;
-        private long inPart;
-        private byte[] firstKey;
-        private byte[] partStarts;
         private RecordId lastId;
 
-        Walk(View view, KeyIndex index, ShardKey key, KeyRange range, long perPart, Operation operation) {
-            this.view = view;
-            this.index = index;
-            this.key = key;
-            this.range = range;
-            this.perPart = perPart;
+        Walk(View view, KeyIndex index, ShardKey key, long perPart, Operation operation) {
+            this.boundOf = id -> index.document(view, id).map(key::boundOf);
+            this.finder = new SplitPointFinder<>(perPart, boundOf.andThen(bound -> bound.map(key::encodeBound)));
             this.operation = operation;
         }
 
         boolean visit(byte[] entry, RecordId id) {
             operation.checkAlive();
-            if (entries++ == 0) {
-                firstKey = index.document(view, id)
-                        .map(document -> key.encodeBound(key.boundOf(document)))
-                        .orElse(range.min());
-            }
+            entries++;
             lastId = id;
-            if (inPart >= perPart) {
-                part(id);
-            }
-            inPart++;
+            finder.add(id);
             return true;
         }
 
-        private void part(RecordId id) {
-            Optional<RawDocument> document = index.document(view, id);
-            if (document.isEmpty()) {
-                return;
-            }
-            BsonDocument bound = key.boundOf(document.get());
-            byte[] at = key.encodeBound(bound);
-            // A bound lies below all documents of its key, so equal keys stay together, and a part whose key began
-            // with the part before it gets no point until the key changes.
-            if (Arrays.compareUnsigned(at, lowest()) > 0) {
-                points.add(bound);
-                partStarts = at;
-                inPart = 0;
-            }
-        }
-
-        /** The key the present part begins with; a point there would leave the part before it without documents. */
-        private byte[] lowest() {
-            return partStarts == null ? firstKey : partStarts;
+        List<BsonDocument> points() {
+            return finder.points().stream()
+                    .map(boundOf)
+                    .flatMap(Optional::stream)
+                    .toList();
         }
 
         Optional<BsonDocument> lastKey() {
-            return lastId == null
-                    ? Optional.empty()
-                    : index.document(view, lastId).map(key::boundOf);
+            return Optional.ofNullable(lastId).flatMap(boundOf);
         }
     }
 }

@@ -1,0 +1,81 @@
+package io.ostraka.lab.analysis;
+
+import io.ostraka.core.path.FieldPath;
+import io.ostraka.lab.model.Dataset;
+import io.ostraka.lab.model.Formats;
+import io.ostraka.lab.model.SampledDocument;
+import io.ostraka.lab.model.Scenario;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** States what the input is too small or too incomplete to show. */
+@NullMarked
+final class Caveats {
+    private static final int MIN_DOCUMENTS_PER_SHARD = 500;
+    private static final int MIN_QUERIES = 400;
+
+    private Caveats() {}
+
+    static List<String> of(Dataset data, Scenario scenario, FieldUsage usage, List<Candidate> candidates) {
+        List<String> notes = new ArrayList<>();
+        List<SampledDocument> documents = data.sample().documents();
+        if (data.queries().isEmpty()) {
+            notes.add(
+                    "There are no queries, so targeting, merge sorts and updates of key fields cannot be judged. They usually decide the choice: pass --queries, or enable configureQueryAnalyzer or the profiler.");
+        } else if (data.queries().size() < MIN_QUERIES) {
+            notes.add("The query sample is small: shares can be off by "
+                    + Math.round(100 / Math.sqrt(data.queries().size())) + " percentage points.");
+        }
+        long needed = (long) MIN_DOCUMENTS_PER_SHARD * scenario.shards();
+        if (documents.size() < needed) {
+            notes.add("The document sample is too small for " + scenario.shards()
+                    + " shards: chance alone makes shards look uneven. Use at least " + Formats.count(needed)
+                    + " documents.");
+        }
+        double resolution = (double) scenario.bytes() / documents.size() * ValueStatistics.MIN_REPEATS;
+        if (resolution > scenario.chunkBytes()) {
+            notes.add("The sample is too small to reveal every jumbo chunk below "
+                    + Formats.bytes(resolution + scenario.chunkBytes()) + ".");
+        }
+        if (scenario.bytes() > 2 * data.sample().collectionBytes()) {
+            notes.add("The input holds " + Formats.bytes((double) data.sample().collectionBytes())
+                    + ". The projection to " + Formats.bytes((double) scenario.bytes())
+                    + " (--size) assumes that frequent values keep their share.");
+        }
+        if (scenario.bytes() < 3 * scenario.chunkBytes() * scenario.shards()) {
+            notes.add("At this size there are too few chunks to balance; the collection may not need sharding.");
+        }
+        if (data.collection().indexes().isEmpty()) {
+            notes.add("The indexes are unknown. A unique index rules out most keys; declare it with --unique.");
+        }
+        scenario.tenant()
+                .filter(tenant -> documents.stream()
+                                        .map(document -> document.get(tenant))
+                                        .distinct()
+                                        .count()
+                                * 3
+                                * scenario.shards()
+                        > documents.size())
+                .ifPresent(
+                        _ -> notes.add(
+                                "The sample has few documents per tenant, so the share of tenants affected by a lost shard is a lower bound."));
+        usage.fields().stream()
+                .limit(1)
+                .filter(field -> KeyRules.unusableValue(field, data.sample()).isEmpty()
+                        && KeyRules.absence(field, data.sample()).isPresent())
+                .forEach(field -> notes.add("No sampled document has the most queried field, " + Formats.name(field)
+                        + ". Check that the queries belong to this collection."));
+        if (!candidates.isEmpty() && mayRiseUnnoticed(candidates.getFirst(), documents.getLast())) {
+            notes.add(
+                    "The best key starts with a date that does not rise in this sample. If new documents get the current time, it creates a hot shard; rerun with --time.");
+        }
+        return notes;
+    }
+
+    private static boolean mayRiseUnnoticed(Candidate best, SampledDocument newest) {
+        return !best.key().isHashed(0)
+                && newest.get(FieldPath.of(best.key().fields().getFirst())).isDateTime()
+                && best.measures().values().correlation() < ValueStatistics.MONOTONIC_CORRELATION;
+    }
+}

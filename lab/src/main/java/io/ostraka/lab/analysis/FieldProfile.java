@@ -1,0 +1,104 @@
+package io.ostraka.lab.analysis;
+
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.lab.model.Sample;
+import io.ostraka.lab.model.SampledDocument;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.bson.BsonType;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** Statistics of one scalar field, used to choose candidates and to find the insertion order. */
+@NullMarked
+final class FieldProfile {
+    private static final int MAX_FIELDS = 1_000;
+    private static final int MAX_DOCUMENTS = 5_000;
+    private static final int MAX_KEY_BYTES = 64;
+    private static final Pattern ISO_DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d([T ]\\d\\d:.*)?");
+
+    private final String path;
+    private final int documents;
+    private final Set<Integer> valueHashes = new HashSet<>();
+    private int present;
+    private int dates;
+    private int fractions;
+    private long bytes;
+
+    private FieldProfile(String path, int documents) {
+        this.path = path;
+        this.documents = documents;
+    }
+
+    /** Profiles the usable fields of a random part of the sample, by path. */
+    static Map<String, FieldProfile> of(Sample sample) {
+        List<SampledDocument> shuffled = new ArrayList<>(sample.documents());
+        Collections.shuffle(shuffled, new SplittableRandom(1));
+        int count = Math.min(MAX_DOCUMENTS, shuffled.size());
+        Map<String, FieldProfile> fields = new TreeMap<>();
+        shuffled.subList(0, count).forEach(document -> collect(document.fields(), "", fields, count));
+        fields.keySet().removeIf(path -> KeyRules.unusableValue(path, sample).isPresent());
+        return fields;
+    }
+
+    private static void collect(RawDocument document, String prefix, Map<String, FieldProfile> fields, int count) {
+        for (RawCursor field = document.cursor(); field.next(); ) {
+            String name = field.name();
+            String path = prefix + name;
+            if (name.isEmpty() || name.startsWith("$") || name.contains(".") || field.type() == BsonType.NULL) {
+                continue;
+            }
+            if (field.isDocument()) {
+                collect(field.document(), path + ".", fields, count);
+            }
+            if ((!field.isDocument() || path.equals("_id"))
+                    && (fields.size() < MAX_FIELDS || fields.containsKey(path))) {
+                fields.computeIfAbsent(path, _ -> new FieldProfile(path, count)).add(field);
+            }
+        }
+    }
+
+    private void add(RawCursor field) {
+        BsonValue value = field.value();
+        present++;
+        bytes += field.valueSize();
+        valueHashes.add(value.hashCode());
+        dates += value.isDateTime()
+                        || value.isTimestamp()
+                        || (value.isString()
+                                && ISO_DATE.matcher(value.asString().getValue()).matches())
+                ? 1
+                : 0;
+        fractions +=
+                value.isDecimal128() || (value.isDouble() && value.asDouble().getValue() % 1 != 0) ? 1 : 0;
+    }
+
+    String path() {
+        return path;
+    }
+
+    int distinct() {
+        return valueHashes.size();
+    }
+
+    boolean isDate() {
+        return dates >= 0.99 * documents;
+    }
+
+    boolean isUnique() {
+        return distinct() >= 0.99 * documents;
+    }
+
+    /** Returns whether the field is worth trying even if no query uses it: not optional, an amount or free text. */
+    boolean isPlausibleKey() {
+        return present >= 0.9 * documents && fractions == 0 && distinct() > 1 && bytes / present <= MAX_KEY_BYTES;
+    }
+}

@@ -1,0 +1,175 @@
+package io.ostraka.lab.analysis;
+
+import static io.ostraka.lab.model.Formats.bytes;
+import static io.ostraka.lab.model.Formats.percent;
+
+import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.lab.model.CollectionInfo;
+import io.ostraka.lab.model.Dataset;
+import io.ostraka.lab.model.Formats;
+import io.ostraka.lab.model.Scenario;
+import io.ostraka.lab.simulation.Growth;
+import io.ostraka.lab.simulation.QueryRouting;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** Turns measures into penalties. The weights are listed in {@code docs/shard-key-lab.md}. */
+@NullMarked
+final class Scorer {
+    private final Measures measures;
+    private final Dataset data;
+    private final Scenario scenario;
+    private final List<Candidate.Cost> costs = new ArrayList<>();
+
+    private Scorer(Measures measures, Dataset data, Scenario scenario) {
+        this.measures = measures;
+        this.data = data;
+        this.scenario = scenario;
+    }
+
+    static Candidate score(Measures measures, Dataset data, Scenario scenario, FieldUsage usage) {
+        Scorer scorer = new Scorer(measures, data, scenario);
+        scorer.scoreDistribution();
+        scorer.scoreQueries();
+        scorer.scoreOperation(usage);
+        return new Candidate(
+                measures,
+                scorer.costs.stream()
+                        .sorted(Comparator.comparingDouble(cost -> -cost.penalty()))
+                        .toList());
+    }
+
+    private void scoreDistribution() {
+        Growth growth = measures.growth();
+        ValueStatistics values = measures.values();
+        int documents = data.sample().documents().size();
+        add(
+                "hot shard",
+                0.75
+                        * overload(
+                                growth.hottestInsertShare(),
+                                documents / 2 / growth.insertShares().size()),
+                "one shard at a time takes " + percent(growth.hottestInsertShare()) + " of the inserts");
+        add(
+                "uneven data",
+                0.6 * overload(measures.largestDataShare(), documents / 2),
+                "the largest shard holds " + percent(measures.largestDataShare()) + " of the data");
+        if (values.jumboValues() > 0) {
+            // A value just over the chunk size is a nuisance; one that is a hundred times larger is a lasting problem.
+            double severity = Math.min(1, Math.log10((double) values.largestValueBytes() / scenario.chunkBytes()) / 2);
+            add(
+                    "jumbo chunks",
+                    0.15 + 0.55 * severity * Math.sqrt(values.jumboShare()),
+                    percent(values.jumboShare()) + " of the data is in jumbo chunks of up to "
+                            + bytes((double) values.largestValueBytes()) + ", which cannot be split");
+        } else if (values.largestValueBytes() > scenario.chunkBytes() / 4) {
+            add(
+                    "large values",
+                    0.06,
+                    "one value may hold " + bytes((double) values.largestValueBytes())
+                            + " and could become a jumbo chunk");
+        }
+        add(
+                "missing values",
+                0.4 * values.missingShare(),
+                percent(values.missingShare()) + " of the documents lack a key field");
+    }
+
+    private void scoreQueries() {
+        QueryRouting.Tally all = measures.routing().all();
+        if (all.count() == 0) {
+            return;
+        }
+        int owners = measures.growth().table().shards().size();
+        add(
+                "scatter-gather",
+                owners == 1 ? 0 : 0.6 * (all.meanShards() - 1) / (owners - 1),
+                "a query reaches " + Formats.decimal(all.meanShards()) + " shards on average, and "
+                        + percent(1 - all.singleShardShare()) + " reach more than one");
+        add(
+                "hot queries",
+                0.3 * overload(all.hottestShare(), all.count()),
+                "one shard serves " + percent(all.hottestShare()) + " of the reads, updates and deletes");
+        add(
+                "merge sorts",
+                0.05 * all.mergeSortShare(),
+                percent(all.mergeSortShare()) + " of the queries merge sorted results from several shards");
+        if (measures.keyUpdateShare() > 0) {
+            add(
+                    "key updates",
+                    0.2 + 0.6 * Math.sqrt(measures.keyUpdateShare()),
+                    percent(measures.keyUpdateShare())
+                            + " of the queries update a key field, which can move a document to another shard");
+        }
+        if (measures.rejectedUpsertShare() > 0) {
+            add(
+                    "failing upserts",
+                    0.3,
+                    percent(measures.rejectedUpsertShare())
+                            + " of the queries are multi-document upserts without the whole key, which fail");
+        }
+    }
+
+    private void scoreOperation(FieldUsage usage) {
+        ShardKey key = measures.key();
+        ValueStatistics values = measures.values();
+        double migrated = measures.growth().migratedShare();
+        add(
+                "migrations",
+                0.1 * Math.min(1, migrated),
+                "the balancer migrates " + bytes(migrated * scenario.bytes()) + " while the collection doubles");
+        add(
+                "index working set",
+                0.03 * values.workingSetShare(),
+                "inserts keep " + bytes(values.workingSetShare() * values.indexBytes())
+                        + " of the shard key index in use");
+        measures.tenantsAffected()
+                .ifPresent(share -> add(
+                        "wide outages",
+                        (data.queries().isEmpty() ? 0.3 : 0.1) * (share - 1.0 / scenario.shards()),
+                        "losing a shard affects " + percent(share) + " of the tenants"));
+        add(
+                "key length",
+                key.fields().stream()
+                        .skip(1)
+                        .mapToDouble(field -> usage.count(field) > 0 ? 0.005 : 0.015)
+                        .sum(),
+                "the key needs an index of " + key.size() + " fields");
+        add("hashing", key.hasHashed() ? 0.015 : 0, "a hashed field supports no range queries or sorts");
+        String leading = key.fields().getFirst();
+        if (usage.count(leading) == 0
+                && !leading.equals("_id")
+                && !scenario.tenant().equals(Optional.of(FieldPath.of(leading)))) {
+            add("unused field", 0.08, "no known query selects by " + Formats.name(leading));
+        }
+        CollectionInfo collection = data.collection();
+        if (collection.currentKey().isPresent() && !collection.isShardedBy(key)) {
+            boolean refines = collection.isRefinedBy(key);
+            add(
+                    "key change",
+                    refines ? 0.03 : 0.1,
+                    refines ? "refining needs another index" : "resharding copies the whole collection");
+        }
+    }
+
+    /**
+     * Rates the busiest shard's share from 0 (even, within sampling noise) to 1 (everything). The scale is logarithmic
+     * because each doubling of the share halves the cluster's capacity.
+     */
+    private double overload(double share, int observations) {
+        double even = 1.0 / scenario.shards();
+        double noise = Math.sqrt(2 * Math.log(scenario.shards()) * even * (1 - even) / Math.max(1, observations));
+        double tolerated = Math.min(0.9, 1.05 * even + noise);
+        return Math.max(0, Math.log(share / tolerated) / -Math.log(tolerated));
+    }
+
+    private void add(String name, double penalty, String explanation) {
+        if (penalty > 0) {
+            costs.add(new Candidate.Cost(name, penalty, explanation));
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** Generates, measures and ranks candidate shard keys. */
+package io.ostraka.lab.analysis;

@@ -1,0 +1,2 @@
+/** The {@code ostraka lab} command line. */
+package io.ostraka.lab.cli;

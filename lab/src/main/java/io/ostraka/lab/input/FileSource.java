@@ -1,0 +1,104 @@
+package io.ostraka.lab.input;
+
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.lab.model.CollectionInfo;
+import io.ostraka.lab.model.Formats;
+import io.ostraka.lab.model.LabException;
+import io.ostraka.lab.model.ProgressListener;
+import io.ostraka.lab.model.Sample;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** Reads exports, dumps and query logs. */
+@NullMarked
+public final class FileSource {
+    /** Beyond this much input, only the sampled documents are parsed. */
+    private static final long FULLY_PARSED_BYTES = 256L << 20;
+
+    private final Diagnostics diagnostics;
+    private final ProgressListener progress;
+    private long bytesRead;
+    private long unparsed;
+
+    public FileSource(Diagnostics diagnostics, ProgressListener progress) {
+        this.diagnostics = diagnostics;
+        this.progress = progress;
+    }
+
+    /** Guesses the namespace from {@code DATABASE/COLLECTION.bson} or {@code COLLECTION.json}. */
+    public static Namespace guessNamespace(Path file) {
+        Path directory = file.toAbsolutePath().normalize().getParent();
+        String database = directory == null ? "" : String.valueOf(directory.getFileName());
+        return new Namespace(
+                metadataFile(file).isPresent() && database.matches("[\\w-]{1,63}") ? database : "test",
+                stem(file).matches("[^$.][^$]{0,150}") ? stem(file) : "collection");
+    }
+
+    private static String stem(Path file) {
+        return String.valueOf(file.getFileName()).replaceFirst("(?i)(\\.(bson|jsonl?|ndjson|txt))?(\\.gz)?$", "");
+    }
+
+    private static Optional<Path> metadataFile(Path file) {
+        return Stream.of(".metadata.json", ".metadata.json.gz")
+                .map(suffix -> file.resolveSibling(stem(file) + suffix))
+                .filter(Files::exists)
+                .findFirst();
+    }
+
+    public Sample documents(Path file, int sampleSize, boolean checkAll) {
+        DocumentSampler sampler = new DocumentSampler(sampleSize);
+        new RecordFile(file, diagnostics, progress).read((length, parser) -> {
+            bytesRead += length;
+            if (!checkAll && bytesRead > FULLY_PARSED_BYTES && sampler.trySkip()) {
+                unparsed++;
+            } else {
+                sampler.add(parser.get());
+            }
+        });
+        if (unparsed > 0) {
+            diagnostics.note(
+                    Formats.count(unparsed)
+                            + " documents outside the sample were counted but not parsed. Use --check-all to search them for arrays and invalid values.");
+        }
+        return sampler.finish(file.toString(), sampler.seen(), true);
+    }
+
+    public void queries(Path file, QuerySampler sampler) {
+        long before = sampler.records();
+        new RecordFile(file, diagnostics, progress)
+                .read((_, parser) -> sampler.add(parser.get().toBson()));
+        if (sampler.records() == before) {
+            throw new LabException(
+                    file
+                            + " has no readable queries; expected a JSON log (MongoDB 4.4 or later), profiler entries, sampled queries or command documents");
+        }
+    }
+
+    /** Reads the indexes and options that mongodump writes beside a collection, if they are there. */
+    public CollectionInfo metadata(Path documents, Namespace namespace) {
+        List<BsonDocument> indexes = new ArrayList<>();
+        BsonDocument options = new BsonDocument();
+        metadataFile(documents)
+                .ifPresent(file -> new RecordFile(file, diagnostics, progress).read((_, parser) -> {
+                    BsonDocument metadata = parser.get().toBson();
+                    options.putAll(metadata.getDocument("options", new BsonDocument()));
+                    for (BsonValue index : metadata.getArray("indexes", new BsonArray())) {
+                        if (!index.asDocument().getDocument("key").isEmpty()) {
+                            indexes.add(index.asDocument());
+                        }
+                    }
+                }));
+        if (options.containsKey("timeseries")) {
+            throw new LabException(documents + " holds time series buckets; use --uri to read the measurements");
+        }
+        return new CollectionInfo(namespace, indexes, options, Optional.empty());
+    }
+}

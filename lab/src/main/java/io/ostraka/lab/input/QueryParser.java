@@ -1,0 +1,156 @@
+package io.ostraka.lab.input;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.path.FieldPath;
+import io.ostraka.lab.model.Formats;
+import io.ostraka.lab.model.Query;
+import io.ostraka.query.collation.Collation;
+import io.ostraka.query.expression.Variables;
+import io.ostraka.query.filter.Filter;
+import io.ostraka.query.filter.FilterBounds;
+import io.ostraka.query.filter.FilterParser;
+import io.ostraka.query.filter.FilterPrinter;
+import io.ostraka.query.pipeline.Pipeline;
+import io.ostraka.query.run.QueryLimits;
+import io.ostraka.query.run.RunContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonNull;
+import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** Reduces a read command or a write statement to a {@link Query}. */
+@NullMarked
+final class QueryParser {
+    private static final Set<String> METADATA_STAGES =
+            Set.of("$changeStream", "$collStats", "$indexStats", "$planCacheStats", "$listSearchIndexes");
+
+    private QueryParser() {}
+
+    /** Returns the query, or nothing for an aggregation that reads no documents. */
+    static Optional<Query> parse(String name, BsonDocument statement, BsonDocument let) {
+        Variables variables = let.isEmpty()
+                ? Variables.NONE
+                : Variables.of(
+                        let,
+                        new RunContext(0, new BsonTimestamp(), () -> {}, new SplittableRandom(1), QueryLimits.DEFAULT));
+        BsonDocument source = first(statement, "filter", "query", "q").asDocument();
+        BsonDocument sort = first(statement, "sort").asDocument();
+        Filter filter;
+        if (statement.containsKey("pipeline")) {
+            List<RawDocument> stages = statement.getArray("pipeline").stream()
+                    .map(stage -> RawDocument.of(stage.asDocument()))
+                    .toList();
+            if (stages.stream().anyMatch(RawDocument::isEmpty)) {
+                throw new IllegalArgumentException("a pipeline stage is empty");
+            }
+            if (!stages.isEmpty() && METADATA_STAGES.contains(stages.getFirst().firstName())) {
+                return Optional.empty();
+            }
+            Pipeline.Pushdown start = supportedPrefix(stages, variables).pushdown();
+            filter = start.filter();
+            source = FilterPrinter.print(filter);
+            sort = start.sort().toDocument().toBson();
+        } else {
+            // JavaScript cannot narrow the set of shards, and the filter parser rejects it.
+            BsonDocument routable = source.clone();
+            routable.remove("$where");
+            filter = FilterParser.parse(routable, variables);
+        }
+        Optional<RawDocument> collation = Optional.of(
+                        first(statement, "collation").asDocument())
+                .filter(given -> !given.isEmpty())
+                .map(Query::portableCollation);
+        List<String> sortFields =
+                sort.keySet().stream().filter(field -> !field.startsWith("$")).toList();
+        String shape = name + " " + shape(source) + (sortFields.isEmpty() ? "" : " sort " + Formats.shell(sort))
+                + (Collation.of(collation).isSimple() ? "" : " with collation");
+        boolean write = name.equals("update") || name.equals("delete") || name.equals("findAndModify");
+        return Optional.of(new Query(
+                shape.intern(),
+                write,
+                filter,
+                sortFields,
+                collation,
+                variables,
+                modifiedPaths(first(statement, "u", "updateMods", "update"), filter),
+                BsonBoolean.TRUE.equals(statement.get("multi")) && BsonBoolean.TRUE.equals(statement.get("upsert"))));
+    }
+
+    /** Drops trailing stages that only MongoDB supports, since the start of a pipeline decides its routing. */
+    private static Pipeline supportedPrefix(List<RawDocument> stages, Variables variables) {
+        for (int length = stages.size(); ; length--) {
+            try {
+                return Pipeline.parse(stages.subList(0, length), variables);
+            } catch (CommandException e) {
+                if (length == 0 || (length == 1 && stages.getFirst().firstName().equals("$match"))) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static BsonValue first(BsonDocument document, String... names) {
+        return Stream.of(names)
+                .map(name -> document.get(name, BsonNull.VALUE))
+                .filter(value -> !value.isNull())
+                .findFirst()
+                .orElseGet(BsonDocument::new);
+    }
+
+    private static List<FieldPath> modifiedPaths(BsonValue update, Filter filter) {
+        List<FieldPath> paths = new ArrayList<>();
+        for (BsonValue step : elements(update)) {
+            step.asDocument().forEach((operator, argument) -> {
+                if (operator.equals("$unset") && !argument.isDocument()) {
+                    elements(argument)
+                            .forEach(name ->
+                                    paths.add(FieldPath.of(name.asString().getValue())));
+                } else if (operator.startsWith("$")
+                        && !operator.equals("$setOnInsert")
+                        && !operator.equals("$project")
+                        && argument.isDocument()) {
+                    Map<FieldPath, BsonValue> matched = FilterBounds.equalities(filter);
+                    argument.asDocument().forEach((name, value) -> {
+                        FieldPath path = FieldPath.of(name);
+                        boolean unchanged =
+                                name.equals("_id") || (operator.equals("$set") && value.equals(matched.get(path)));
+                        if (!unchanged) {
+                            paths.add(path);
+                        }
+                    });
+                }
+            });
+        }
+        return paths;
+    }
+
+    private static List<BsonValue> elements(BsonValue value) {
+        return value.isArray() ? value.asArray() : List.of(value);
+    }
+
+    private static String shape(BsonValue value) {
+        return switch (value) {
+            case BsonDocument document ->
+                new TreeMap<>(document)
+                        .entrySet().stream()
+                                .map(field -> Formats.name(field.getKey()) + ": " + shape(field.getValue()))
+                                .collect(Collectors.joining(", ", "{", "}"));
+            case BsonArray array ->
+                array.stream().map(QueryParser::shape).distinct().collect(Collectors.joining(", ", "[", "]"));
+            default -> value.isRegularExpression() ? "/?/" : "?";
+        };
+    }
+}

@@ -1,0 +1,169 @@
+package io.ostraka.lab.input;
+
+import io.ostraka.core.bson.BsonCheck;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.lab.model.LabException;
+import io.ostraka.lab.model.ProgressListener;
+import java.io.BufferedInputStream;
+import java.io.EOFException;
+import java.io.FileInputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.Charset;
+import java.nio.charset.CodingErrorAction;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.function.Supplier;
+import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.NullMarked;
+
+/** Streams the documents of a JSON or BSON file. Compression, format and encoding are detected from the content. */
+@NullMarked
+final class RecordFile {
+    /** Receives each record's length in the file and a parser, which it need not call. */
+    interface Visitor {
+        void visit(int length, Supplier<RawDocument> parser);
+    }
+
+    private static final int MAX_BSON_BYTES = (16 << 20) + (16 << 10);
+    private static final int BUFFER_BYTES = 1 << 16;
+
+    private final Path path;
+    private final Diagnostics diagnostics;
+    private final ProgressListener progress;
+
+    RecordFile(Path path, Diagnostics diagnostics, ProgressListener progress) {
+        this.path = path;
+        this.diagnostics = diagnostics;
+        this.progress = progress;
+    }
+
+    void read(Visitor visitor) {
+        if (Files.isDirectory(path)) {
+            throw new LabException(path + " is a directory; name one collection's file, such as dump/shop/orders.bson");
+        }
+        if (!Files.exists(path)) {
+            throw new LabException("cannot read " + path + ": no such file");
+        }
+        try (InputStream file = new BufferedInputStream(open(), BUFFER_BYTES);
+                InputStream in = signature(file).startsWith("1f8b08")
+                        ? new BufferedInputStream(new GZIPInputStream(file, BUFFER_BYTES), BUFFER_BYTES)
+                        : file) {
+            if (signature(in).equals("6de29981")) {
+                throw new LabException(path + " is a mongodump archive; run mongodump without --archive");
+            }
+            if (startsWithBson(in)) {
+                readBson(in, visitor);
+            } else {
+                readJson(in, visitor);
+            }
+        } catch (EOFException e) {
+            throw new LabException("cannot read " + path + ": the gzip data is truncated", e);
+        } catch (IOException e) {
+            throw new LabException("cannot read " + path + ": " + e.getMessage(), e);
+        }
+    }
+
+    private InputStream open() throws IOException {
+        long size = Files.size(path);
+        String step = "Reading " + path.getFileName();
+        return new FilterInputStream(new FileInputStream(path.toFile())) {
+            private long done;
+
+            @Override
+            public int read(byte[] into, int offset, int length) throws IOException {
+                int count = super.read(into, offset, length);
+                done += Math.max(0, count);
+                progress.update(step, done, size);
+                return count;
+            }
+        };
+    }
+
+    private static byte[] peek(InputStream in, int count) throws IOException {
+        in.mark(count);
+        byte[] bytes = in.readNBytes(count);
+        in.reset();
+        return bytes;
+    }
+
+    private static String signature(InputStream in) throws IOException {
+        return HexFormat.of().formatHex(peek(in, 4));
+    }
+
+    /** Returns the length prefix of the next BSON document, or zero if it is impossible. */
+    private static int bsonLength(InputStream in) throws IOException {
+        int length = ByteBuffer.wrap(Arrays.copyOf(peek(in, 4), 4))
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .getInt();
+        return length >= 5 && length <= MAX_BSON_BYTES ? length : 0;
+    }
+
+    /** Validates the whole first document, because a length prefix can look like a brace or like UTF-16. */
+    private static boolean startsWithBson(InputStream in) throws IOException {
+        byte[] first = peek(in, bsonLength(in));
+        try {
+            return first.length > 0 && BsonCheck.document(first, 0, first.length) > 0;
+        } catch (CommandException e) {
+            return false;
+        }
+    }
+
+    private void readBson(InputStream in, Visitor visitor) throws IOException {
+        long offset = 0;
+        while (peek(in, 1).length > 0) {
+            long start = offset;
+            Supplier<String> location = () -> path + ": byte " + start;
+            int length = bsonLength(in);
+            if (length == 0) {
+                throw new LabException(location.get() + ": invalid BSON length; the rest of the file is unreadable");
+            }
+            byte[] bytes = in.readNBytes(length);
+            if (bytes.length < length) {
+                diagnostics.skip(location.get(), "the file ends inside a BSON document");
+                return;
+            }
+            diagnostics.attempt(
+                    location,
+                    () -> visitor.visit(length, () -> {
+                        BsonCheck.document(bytes, 0, length);
+                        return RawDocument.of(bytes);
+                    }));
+            offset += length;
+        }
+    }
+
+    private void readJson(InputStream in, Visitor visitor) throws IOException {
+        Reader reader = new InputStreamReader(
+                in,
+                charset(signature(in))
+                        .newDecoder()
+                        .onMalformedInput(CodingErrorAction.REPLACE)
+                        .replaceWith(String.valueOf(JsonSplitter.UNDECODABLE)));
+        JsonSplitter json = new JsonSplitter(reader, (line, reason) -> diagnostics.skip(path + ":" + line, reason));
+        while (json.next()) {
+            diagnostics.attempt(
+                    () -> path + ":" + json.line(),
+                    () -> visitor.visit(json.length(), () -> RawDocument.of(ShellJson.parse(json.text()))));
+        }
+    }
+
+    private static Charset charset(String signature) {
+        if (signature.equals("fffe0000") || signature.equals("0000feff")) {
+            return StandardCharsets.UTF_32;
+        }
+        if (signature.matches("fffe.*|..00..00")) {
+            return StandardCharsets.UTF_16LE;
+        }
+        return signature.matches("feff.*|00..00..") ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_8;
+    }
+}

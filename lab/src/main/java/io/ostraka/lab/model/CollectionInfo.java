@@ -1,0 +1,52 @@
+package io.ostraka.lab.model;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardKey;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The metadata that restricts the choice of a shard key.
+ *
+ * @param indexes as {@code listIndexes} returns them; empty if unknown
+ * @param options as {@code listCollections} returns them
+ */
+@NullMarked
+public record CollectionInfo(
+        Namespace namespace, List<BsonDocument> indexes, BsonDocument options, Optional<ShardKey> currentKey) {
+    public static CollectionInfo named(Namespace namespace) {
+        return new CollectionInfo(namespace, List.of(), new BsonDocument(), Optional.empty());
+    }
+
+    public Optional<RawDocument> collation() {
+        return options.isDocument("collation")
+                ? Optional.of(Query.portableCollation(options.getDocument("collation")))
+                : Optional.empty();
+    }
+
+    public List<BsonDocument> uniqueIndexes() {
+        return indexes.stream()
+                .filter(index -> isSet(index, "unique") || isSet(index, "prepareUnique"))
+                .toList();
+    }
+
+    /** Returns whether a key extends the current one, so that adopting it copies no data. */
+    public boolean isRefinedBy(ShardKey key) {
+        return currentKey
+                .filter(current -> current.size() < key.size() && current.isSupportedBy(key.pattern()))
+                .isPresent();
+    }
+
+    public boolean isShardedBy(ShardKey key) {
+        return currentKey.filter(key::equals).isPresent();
+    }
+
+    private static boolean isSet(BsonDocument index, String flag) {
+        return BsonBoolean.TRUE.equals(index.get(flag))
+                || (index.isNumber(flag) && index.getNumber(flag).intValue() != 0);
+    }
+}

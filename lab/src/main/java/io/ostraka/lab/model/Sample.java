@@ -1,0 +1,29 @@
+package io.ostraka.lab.model;
+
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A uniform sample of a collection.
+ *
+ * @param total the number of documents that the sample was drawn from
+ * @param unusablePaths paths at which some document holds a value that no shard key allows, with its description
+ * @param naturalOrder whether the source's order may be the order of insertion
+ */
+@NullMarked
+public record Sample(
+        List<SampledDocument> documents, long total, Map<String, String> unusablePaths, boolean naturalOrder) {
+    public long bytes() {
+        return documents.stream().mapToLong(SampledDocument::bytes).sum();
+    }
+
+    /** Estimates the current size of the whole collection. */
+    public long collectionBytes() {
+        return (long) ((double) bytes() / documents.size() * total);
+    }
+
+    public Sample withDocuments(List<SampledDocument> replacement) {
+        return new Sample(replacement, total, unusablePaths, naturalOrder);
+    }
+}

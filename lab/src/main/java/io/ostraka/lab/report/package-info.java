@@ -1,0 +1,2 @@
+/** Presents an analysis as text, JSON or HTML. */
+package io.ostraka.lab.report;

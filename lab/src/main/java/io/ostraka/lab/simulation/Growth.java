@@ -1,0 +1,124 @@
+package io.ostraka.lab.simulation;
+
+import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.placement.RoutingTable;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.lab.model.Sample;
+import io.ostraka.lab.model.SampledDocument;
+import io.ostraka.lab.model.Scenario;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The result of distributing the older half of the sample evenly and then inserting the newer half.
+ *
+ * @param initialSplits the bounds between the shards' first ranges
+ * @param chunkBytes the chunk size, scaled to the sample
+ * @param insertShares for each period, each shard's share of the inserts
+ * @param hottestInsertShare the share of inserts that went to whichever shard was busiest at the time
+ * @param migratedShare the bytes migrated, relative to the final size
+ */
+@NullMarked
+public record Growth(
+        List<BsonDocument> initialSplits,
+        long chunkBytes,
+        RoutingTable table,
+        List<Double> dataShares,
+        List<List<Double>> insertShares,
+        double hottestInsertShare,
+        double migratedShare) {
+    private static final String SHARD_PREFIX = "shard";
+    private static final int MAX_PERIODS = 32;
+    private static final int MIN_INSERTS_PER_SHARD_AND_PERIOD = 25;
+    private static final int MAX_CHUNKS_PER_SHARD = 32;
+    private static final int MAX_CHUNKS = 1024;
+    private static final int MIN_DOCUMENTS_PER_CHUNK = 8;
+    private static final int MIN_BURST = 20;
+
+    public static ShardId shardId(int number) {
+        return new ShardId(SHARD_PREFIX + number);
+    }
+
+    public static int shardNumber(ShardId shard) {
+        return Integer.parseInt(
+                shard.name(), SHARD_PREFIX.length(), shard.name().length(), 10);
+    }
+
+    /** Returns the number of documents that exist when a period starts. */
+    public static int periodStart(int period, int periods, int documents) {
+        return documents / 2 + (int) ((long) (documents - documents / 2) * period / periods);
+    }
+
+    public static Growth simulate(ShardKey key, Sample sample, SortedKeys keys, Scenario scenario) {
+        int count = keys.size();
+        double projectedChunks = (double) scenario.bytes() / scenario.chunkBytes();
+        int maxChunks = Math.clamp(
+                count / MIN_DOCUMENTS_PER_CHUNK, 1, Math.min(MAX_CHUNKS, MAX_CHUNKS_PER_SHARD * scenario.shards()));
+        long chunkBytes = (long) (sample.bytes() / Math.clamp(projectedChunks, 1, maxChunks));
+        SimulatedCollection collection =
+                new SimulatedCollection(key, sample.documents(), keys, scenario.shards(), chunkBytes);
+        List<BsonDocument> splits = collection.distribute(count / 2);
+        collection.balance();
+
+        int periods = Math.clamp(count / 2 / (MIN_INSERTS_PER_SHARD_AND_PERIOD * scenario.shards()), 1, MAX_PERIODS);
+        BitSet burstEdges = burstEdges(key, sample.documents(), Math.max(MIN_BURST, count / projectedChunks));
+        List<List<Double>> insertShares = new ArrayList<>();
+        double hottest = 0;
+        for (int period = 0; period < periods; period++) {
+            int from = periodStart(period, periods, count);
+            int to = periodStart(period + 1, periods, count);
+            // One table serves the whole period: a hot spot that hops between shards must not look like even load.
+            RoutingTable table = collection.table();
+            int[] inPeriod = new int[scenario.shards()];
+            int[] inBurst = new int[scenario.shards()];
+            for (int document = from; document < to; document++) {
+                int shard = shardNumber(table.ownerOf(keys.keyOf(document)));
+                inPeriod[shard]++;
+                inBurst[shard]++;
+                collection.insertNext();
+                if (document + 1 == to || burstEdges.get(document + 1)) {
+                    hottest += Arrays.stream(inBurst).max().orElseThrow();
+                    Arrays.fill(inBurst, 0);
+                }
+            }
+            insertShares.add(Arrays.stream(inPeriod)
+                    .mapToObj(inserts -> (double) inserts / (to - from))
+                    .toList());
+            collection.balance();
+        }
+        return new Growth(
+                splits,
+                chunkBytes,
+                collection.table(),
+                collection.dataShares(),
+                insertShares,
+                hottest / (count - count / 2),
+                collection.migratedShare());
+    }
+
+    /** Marks long runs of one leading value. A hashed day is even over a month, but uses one shard each day. */
+    private static BitSet burstEdges(ShardKey key, List<SampledDocument> documents, double minLength) {
+        FieldPath leading = FieldPath.of(key.fields().getFirst());
+        BitSet edges = new BitSet();
+        int start = documents.size() / 2;
+        for (int end = start + 1; end <= documents.size(); end++) {
+            if (end == documents.size()
+                    || !documents
+                            .get(end)
+                            .get(leading)
+                            .equals(documents.get(start).get(leading))) {
+                if (end - start >= minLength) {
+                    edges.set(start);
+                    edges.set(end);
+                }
+                start = end;
+            }
+        }
+        return edges;
+    }
+}

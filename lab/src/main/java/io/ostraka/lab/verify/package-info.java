@@ -1,0 +1,2 @@
+/** Checks predictions against an embedded cluster. */
+package io.ostraka.lab.verify;
