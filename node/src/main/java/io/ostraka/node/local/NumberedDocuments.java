@@ -4,7 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.view.TailedSource;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.query.index.KeyRange;
+import io.ostraka.query.index.IndexKeyRange;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +53,7 @@ record NumberedDocuments(List<RawDocument> all, long first) implements TailedSou
     }
 
     @Override
-    public Walk<Entry> entries(IndexDefinition index, KeyRange range, boolean backwards) {
+    public Walk<Entry> entries(IndexDefinition index, IndexKeyRange range, boolean backwards) {
         throw new IllegalStateException("what is only shown has no indexes");
     }
 

@@ -13,7 +13,7 @@ import io.ostraka.node.view.TailedSource;
 import io.ostraka.node.view.View;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.query.index.KeyRange;
+import io.ostraka.query.index.IndexKeyRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -90,7 +90,7 @@ public final class Oplog implements ShownCollection {
         }
 
         @Override
-        public Walk<Entry> entries(IndexDefinition index, KeyRange range, boolean backwards) {
+        public Walk<Entry> entries(IndexDefinition index, IndexKeyRange range, boolean backwards) {
             throw new IllegalStateException("the oplog has no indexes");
         }
 

@@ -1,15 +1,18 @@
 package io.ostraka.node.set;
 
-import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.set.MemberRequests.JoinSetRequest;
+import io.ostraka.node.set.MemberRequests.MemberStatusRequest;
+import io.ostraka.node.set.MemberRequests.NoopRequest;
+import io.ostraka.node.set.MemberRequests.PromiseRequest;
+import io.ostraka.node.set.MemberRequests.RaftRequest;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftTransport;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.wire.message.ClusterProtocol;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -17,10 +20,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.bson.BsonBinary;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
-import org.bson.BsonInt32;
-import org.bson.BsonString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,12 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 final class MemberCalls implements RaftTransport {
     private static final Logger LOG = LoggerFactory.getLogger(MemberCalls.class);
-
-    static final String RAFT = ClusterProtocol.RAFT;
-    static final String JOIN = "_ostrakaJoin";
-    static final String PROMISE = "_ostrakaPromise";
-    static final String NOOP = "_ostrakaNoop";
-    static final String MEMBER = "_ostrakaMember";
 
     private final Supplier<ClusterClient> client;
     private final Clock clock;
@@ -66,11 +60,8 @@ final class MemberCalls implements RaftTransport {
 
     @Override
     public byte[] call(UUID member, String address, byte[] request, long timeoutMillis) throws IOException {
-        RawDocument command = new RawBuilder(request.length + 64)
-                .put(RAFT, 1)
-                .put("body", new BsonBinary(request))
-                .build();
-        Operation operation = Operation.ofProcess(RAFT, "admin", Deadline.in(clock, timeoutMillis));
+        RawDocument command = new RaftRequest(new BsonBinary(request)).toRaw();
+        Operation operation = Operation.ofProcess(RaftRequest.NAME, "admin", Deadline.in(clock, timeoutMillis));
         try {
             String at = address(member, configured.getOrDefault(member, address));
             RawDocument reply = client.get().run(at, "admin", command, operation);
@@ -98,20 +89,17 @@ final class MemberCalls implements RaftTransport {
 
     /** Asks a member about itself. @throws CommandException if it cannot be reached */
     BsonDocument about(String host, Operation operation) {
-        return ask(host, new BsonDocument(MEMBER, new BsonInt32(1)), operation);
+        return ask(host, new MemberStatusRequest(Optional.empty()).toBson(), operation);
     }
 
     /** Asks who is thought to be one member about itself; another that hears it knows that a set counts on its address. */
     BsonDocument about(String host, UUID expected, Operation operation) {
-        return ask(
-                host,
-                new BsonDocument(MEMBER, new BsonInt32(1)).append("expected", new BsonString(expected.toString())),
-                operation);
+        return ask(host, new MemberStatusRequest(Optional.of(expected)).toBson(), operation);
     }
 
     /** Has the primary write a row that changes nothing. */
     void noop(String host, Operation operation) {
-        BsonDocument unused = ask(host, new BsonDocument(NOOP, new BsonInt32(1)), operation);
+        BsonDocument unused = ask(host, new NoopRequest().toBson(), operation);
     }
 
     /** Has a member wait for the leader of a group to add it. */
@@ -122,17 +110,13 @@ final class MemberCalls implements RaftTransport {
             UUID leader,
             Optional<BsonDocument> listenTo,
             Operation operation) {
-        BsonDocument command = new BsonDocument(JOIN, new BsonString(set))
-                .append("incarnation", new BsonString(incarnation.toString()))
-                .append("leader", new BsonString(leader.toString()));
-        listenTo.ifPresent(members -> command.append("members", members));
+        BsonDocument command = new JoinSetRequest(set, incarnation, leader, listenTo).toBson();
         BsonDocument unused = ask(host, command, operation);
     }
 
     /** Has a member promise to follow one that is about to make a set, or tells it that it need not. */
     void promise(String host, UUID maker, boolean give, Operation operation) {
-        BsonDocument command =
-                new BsonDocument(PROMISE, new BsonString(maker.toString())).append("give", BsonBoolean.valueOf(give));
+        BsonDocument command = new PromiseRequest(maker, give).toBson();
         BsonDocument unused = ask(host, command, operation);
     }
 

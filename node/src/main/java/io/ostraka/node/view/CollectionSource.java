@@ -6,7 +6,7 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.query.index.KeyRange;
+import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.query.plan.PlannedIndex;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.RecordStore;
@@ -22,7 +22,7 @@ import org.bson.BsonMinKey;
 
 /** One collection in one View, for the query engine. One thread at a time; lives as long as the View. */
 public final class CollectionSource implements TailedSource {
-    private static final KeyRange EVERY_KEY = new KeyRange(
+    private static final IndexKeyRange EVERY_KEY = new IndexKeyRange(
             KeyString.builder().add(new BsonMinKey(), false).before(),
             KeyString.builder().add(new BsonMaxKey(), false).after());
 
@@ -136,7 +136,7 @@ public final class CollectionSource implements TailedSource {
     }
 
     @Override
-    public Walk<Entry> entries(IndexDefinition definition, KeyRange range, boolean backwards) {
+    public Walk<Entry> entries(IndexDefinition definition, IndexKeyRange range, boolean backwards) {
         IndexEntry index = collection.index(definition.name()).orElseThrow();
         if (counted && used.add(index.ident())) {
             view.used(index);

@@ -9,7 +9,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.query.execute.Source;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.query.index.KeyRange;
+import io.ostraka.query.index.IndexKeyRange;
 import java.util.Optional;
 
 /**
@@ -96,7 +96,7 @@ public final class Tail {
         }
 
         @Override
-        public Walk<Entry> entries(IndexDefinition index, KeyRange range, boolean backwards) {
+        public Walk<Entry> entries(IndexDefinition index, IndexKeyRange range, boolean backwards) {
             throw new IllegalStateException("a tail is read in its natural order");
         }
 

@@ -4,7 +4,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
-import io.ostraka.query.index.KeyRange;
+import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.run.RunContext;
 import java.util.Iterator;
@@ -19,8 +19,8 @@ final class DistinctScanning extends Operator {
     private final RunContext context;
     private final NodeCounters counters;
     private final boolean[] descending;
-    private final Iterator<KeyRange> ranges;
-    private KeyRange range;
+    private final Iterator<IndexKeyRange> ranges;
+    private IndexKeyRange range;
 
     DistinctScanning(PlanNode.DistinctScan scan, Source source, RunContext context, NodeCounters counters) {
         super(List.of());
@@ -59,7 +59,8 @@ final class DistinctScanning extends Operator {
             if (value.isNull()) {
                 found = withField(entry, entries);
             }
-            range = new KeyRange(KeyString.builder().add(value, descending[0]).after(), range.high());
+            range = new IndexKeyRange(
+                    KeyString.builder().add(value, descending[0]).after(), range.high());
             return found.map(id -> new Row(id, document(value)));
         }
     }

@@ -13,7 +13,7 @@ import io.ostraka.query.geo.PlaneCells;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.GeoBounds;
 import io.ostraka.query.index.IndexBounds;
-import io.ostraka.query.index.KeyRange;
+import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.OperatorMemory;
@@ -89,7 +89,7 @@ final class Nearing extends Operator {
                         around.intersect(looked.complement()),
                         context.limits().scanRangesMax());
         looked = looked.union(around);
-        for (KeyRange range : bounds.ranges()) {
+        for (IndexKeyRange range : bounds.ranges()) {
             look(range);
         }
         // Where the cells do not bound the ranges everything has been seen.
@@ -97,7 +97,7 @@ final class Nearing extends Operator {
         reached = all || distance >= farthest ? Double.POSITIVE_INFINITY : distance;
     }
 
-    private void look(KeyRange range) {
+    private void look(IndexKeyRange range) {
         try (Source.Walk<Source.Entry> entries = source.entries(node.index(), range, false)) {
             for (Source.Entry entry = entries.next(); entry != null; entry = entries.next()) {
                 context.interruption().check();

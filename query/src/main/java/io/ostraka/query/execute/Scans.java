@@ -8,7 +8,7 @@ import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.query.index.KeyRange;
+import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
@@ -61,7 +61,7 @@ final class Scans {
         private final Source source;
         private final RunContext context;
         private final NodeCounters counters;
-        private final Iterator<KeyRange> ranges;
+        private final Iterator<IndexKeyRange> ranges;
         private final boolean[] descending;
         /** Whether one document may have several entries: for its arrays, or for each of its paths. */
         private final boolean repeats;

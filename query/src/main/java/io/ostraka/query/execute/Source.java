@@ -3,7 +3,7 @@ package io.ostraka.query.execute;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.query.index.KeyRange;
+import io.ostraka.query.index.IndexKeyRange;
 import java.util.Optional;
 
 /**
@@ -33,7 +33,7 @@ public interface Source {
      * The entries of an index with keys in a range, each key with its records in their order, or all of it backwards.
      * Keys come without the record's id behind them.
      */
-    Walk<Entry> entries(IndexDefinition index, KeyRange range, boolean backwards);
+    Walk<Entry> entries(IndexDefinition index, IndexKeyRange range, boolean backwards);
 
     /** The document of a record, or nothing where it does not exist. */
     Optional<RawDocument> fetch(RecordId id);

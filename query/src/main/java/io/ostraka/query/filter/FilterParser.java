@@ -28,7 +28,7 @@ public final class FilterParser {
     /** How one operator at the top of a filter is read. */
     @FunctionalInterface
     private interface TopLevel {
-        Filter read(BsonValue argument, Within within);
+        Filter read(BsonValue argument, FilterContext within);
     }
 
     private static final Map<String, TopLevel> TOP_LEVEL = Collections.unmodifiableMap(new TreeMap<>(Map.of(
@@ -76,14 +76,14 @@ public final class FilterParser {
 
     /** Reads a filter whose expressions may use variables. */
     public static Filter parse(BsonDocument filter, Variables variables) {
-        Filter read = parse(filter, Within.top(variables));
+        Filter read = parse(filter, FilterContext.top(variables));
         SpecialConditions.check(read);
         return read;
     }
 
     /** Parses a stored validator or partial filter, without the checks that earlier releases did not make. */
     public static Filter parseStored(BsonDocument filter) {
-        return parse(filter, new Within(0, Variables.NONE, true));
+        return parse(filter, new FilterContext(0, Variables.NONE, true));
     }
 
     /** Every operator there is, sorted. */
@@ -95,7 +95,7 @@ public final class FilterParser {
         return Values.sorted(names);
     }
 
-    static Filter parse(BsonDocument filter, Within within) {
+    static Filter parse(BsonDocument filter, FilterContext within) {
         if (within.depth() > DEPTH_MAX) {
             throw BAD_VALUE.because("exceeded maximum query tree depth of %d", DEPTH_MAX);
         }
@@ -128,7 +128,7 @@ public final class FilterParser {
         return all.size() == 1 ? all.getFirst() : new Filter.And(all);
     }
 
-    private static List<Filter> list(String name, BsonValue argument, Within within) {
+    private static List<Filter> list(String name, BsonValue argument, FilterContext within) {
         if (!argument.isArray()) {
             throw BAD_VALUE.because("%s must be an array", name);
         }

@@ -29,7 +29,7 @@ public final class ValueTestParser {
     /** How one operator is read; beside it stand the other operators of its document. */
     @FunctionalInterface
     interface Operator {
-        ValueTest read(BsonValue argument, BsonDocument beside, Within within);
+        ValueTest read(BsonValue argument, BsonDocument beside, FilterContext within);
     }
 
     static final Map<String, Operator> TABLE = Collections.unmodifiableMap(new TreeMap<>(Map.ofEntries(
@@ -62,10 +62,10 @@ public final class ValueTestParser {
 
     /** All conditions behind one field's name. */
     public static List<ValueTest> fieldValue(BsonValue value) {
-        return fieldValue(value, Within.TOP);
+        return fieldValue(value, FilterContext.TOP);
     }
 
-    static List<ValueTest> fieldValue(BsonValue value, Within within) {
+    static List<ValueTest> fieldValue(BsonValue value, FilterContext within) {
         if (value.isRegularExpression()) {
             return List.of(pattern(value.asRegularExpression(), within));
         }
@@ -84,7 +84,7 @@ public final class ValueTestParser {
         return first.startsWith("$") && !FieldPath.isReferencePart(first);
     }
 
-    static List<ValueTest> operators(BsonDocument document, Within within) {
+    static List<ValueTest> operators(BsonDocument document, FilterContext within) {
         List<ValueTest> tests = new ArrayList<>();
         document.forEach((name, argument) -> {
             if (name.equals("$options")) {
@@ -111,7 +111,7 @@ public final class ValueTestParser {
 
     /** Repeated {@code $regex} operators form one condition: the last pattern, with the options of any one of them. */
     private static ValueTest replacePattern(
-            List<ValueTest> tests, ValueTest.Matches last, BsonDocument beside, Within within) {
+            List<ValueTest> tests, ValueTest.Matches last, BsonDocument beside, FilterContext within) {
         for (int i = 0; i < tests.size(); i++) {
             if (tests.get(i) instanceof ValueTest.Matches earlier) {
                 tests.remove(i);
@@ -144,7 +144,7 @@ public final class ValueTestParser {
         return new ValueTest.Not(List.of(compare(Comparison.EQUAL, operand)));
     }
 
-    private static ValueTest.In in(String name, BsonValue argument, Within within) {
+    private static ValueTest.In in(String name, BsonValue argument, FilterContext within) {
         if (!argument.isArray()) {
             throw BAD_VALUE.because("%s needs an array", name);
         }
@@ -199,11 +199,11 @@ public final class ValueTestParser {
         return new ValueTest.TypeIs(types);
     }
 
-    static ValueTest.Matches pattern(BsonRegularExpression regex, Within within) {
+    static ValueTest.Matches pattern(BsonRegularExpression regex, FilterContext within) {
         return checked(new ValueTest.Matches(regex.getPattern(), regex.getOptions()), within);
     }
 
-    private static ValueTest.Matches checked(ValueTest.Matches matches, Within within) {
+    private static ValueTest.Matches checked(ValueTest.Matches matches, FilterContext within) {
         for (char option : matches.options().toCharArray()) {
             if ("imsxu".indexOf(option) < 0) {
                 throw INVALID_REGEX_OPTIONS.because("invalid flag in regex options: %s", option);
@@ -218,7 +218,7 @@ public final class ValueTestParser {
         return matches;
     }
 
-    private static ValueTest regex(BsonValue argument, BsonDocument beside, Within within) {
+    private static ValueTest regex(BsonValue argument, BsonDocument beside, FilterContext within) {
         BsonValue options = beside.get("$options");
         if (options != null && !options.isString()) {
             throw BAD_VALUE.because("$options has to be a string");
@@ -237,7 +237,7 @@ public final class ValueTestParser {
         return checked(new ValueTest.Matches(regex.getPattern(), options == null ? regex.getOptions() : given), within);
     }
 
-    private static ValueTest mod(BsonValue argument, Within within) {
+    private static ValueTest mod(BsonValue argument, FilterContext within) {
         if (!argument.isArray()) {
             throw BAD_VALUE.because("malformed mod, needs to be an array");
         }
@@ -311,7 +311,7 @@ public final class ValueTestParser {
         return new ValueTest.BitTest(bits, positions);
     }
 
-    private static ValueTest elemMatch(BsonValue argument, Within within) {
+    private static ValueTest elemMatch(BsonValue argument, FilterContext within) {
         if (!argument.isDocument()) {
             throw BAD_VALUE.because("$elemMatch needs an Object");
         }
@@ -320,10 +320,10 @@ public final class ValueTestParser {
 
     /** What {@code $elemMatch} asks of an array: conditions on its elements or on their fields, as they look. */
     public static ValueTest anyElement(BsonDocument document) {
-        return anyElement(document, Within.TOP);
+        return anyElement(document, FilterContext.TOP);
     }
 
-    static ValueTest anyElement(BsonDocument document, Within within) {
+    static ValueTest anyElement(BsonDocument document, FilterContext within) {
         boolean onFields = !isOperators(document) || FIELD_LEVEL.contains(document.getFirstKey());
         return onFields
                 ? new ValueTest.ElementMatches(FilterParser.parse(document, within.deeper()))
@@ -333,7 +333,7 @@ public final class ValueTestParser {
     private static final Set<String> FIELD_LEVEL =
             Set.of("$and", "$or", "$nor", "$expr", "$comment", "$alwaysTrue", "$alwaysFalse");
 
-    private static ValueTest not(BsonValue argument, Within within) {
+    private static ValueTest not(BsonValue argument, FilterContext within) {
         if (argument.isRegularExpression()) {
             return new ValueTest.Not(List.of(pattern(argument.asRegularExpression(), within)));
         }
@@ -343,7 +343,7 @@ public final class ValueTestParser {
         return new ValueTest.Not(operators(argument.asDocument(), within));
     }
 
-    private static ValueTest all(BsonValue argument, BsonDocument beside, Within within) {
+    private static ValueTest all(BsonValue argument, BsonDocument beside, FilterContext within) {
         if (!argument.isArray()) {
             throw BAD_VALUE.because("$all needs an array");
         }

@@ -25,7 +25,7 @@ import org.bson.BsonString;
  * @param bounded how many leading fields the ranges make use of
  * @param ranges sorted, apart from each other
  */
-public record IndexBounds(List<IndexField> over, List<Intervals> fields, int bounded, List<KeyRange> ranges) {
+public record IndexBounds(List<IndexField> over, List<Intervals> fields, int bounded, List<IndexKeyRange> ranges) {
     public IndexBounds {
         over = List.copyOf(over);
         fields = List.copyOf(fields);
@@ -107,7 +107,7 @@ public record IndexBounds(List<IndexField> over, List<Intervals> fields, int bou
                 break;
             }
         }
-        List<KeyRange> ranges = new ArrayList<>();
+        List<IndexKeyRange> ranges = new ArrayList<>();
         collect(fields, intervals, bounded, 0, KeyString.builder(), ranges);
         return new IndexBounds(fields, intervals, bounded, ranges);
     }
@@ -136,9 +136,9 @@ public record IndexBounds(List<IndexField> over, List<Intervals> fields, int bou
             int bounded,
             int at,
             KeyStringBuilder prefix,
-            List<KeyRange> ranges) {
+            List<IndexKeyRange> ranges) {
         if (at == bounded) {
-            ranges.add(new KeyRange(prefix.before(), prefix.after()));
+            ranges.add(new IndexKeyRange(prefix.before(), prefix.after()));
             return;
         }
         boolean down = fields.get(at).isDescending();
@@ -153,7 +153,7 @@ public record IndexBounds(List<IndexField> over, List<Intervals> fields, int bou
             KeyStringBuilder high = prefix.copy().add(interval.high(), down);
             byte[] fromLow = interval.lowInclusive() == !down ? low.before() : low.after();
             byte[] fromHigh = interval.highInclusive() == !down ? high.after() : high.before();
-            ranges.add(down ? new KeyRange(fromHigh, fromLow) : new KeyRange(fromLow, fromHigh));
+            ranges.add(down ? new IndexKeyRange(fromHigh, fromLow) : new IndexKeyRange(fromLow, fromHigh));
         }
     }
 }

@@ -13,7 +13,7 @@ import io.ostraka.query.filter.Intervals;
 import io.ostraka.query.index.IndexBounds;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
-import io.ostraka.query.index.KeyRange;
+import io.ostraka.query.index.IndexKeyRange;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -48,7 +48,7 @@ public record KeyLimits(Optional<RawDocument> min, Optional<RawDocument> max) {
                 index.fields(),
                 Collections.nCopies(index.fields().size(), Intervals.ALL),
                 0,
-                List.of(new KeyRange(low, high)));
+                List.of(new IndexKeyRange(low, high)));
     }
 
     private static byte[] key(Optional<RawDocument> limit, IndexDefinition index, boolean last) {

@@ -17,21 +17,21 @@ final class PatternCompiler {
     private static final int MAX_TERMS = 200_000;
     private static final int MAX_DEPTH = 1_000;
 
-    private final Map<Integer, Term> groups;
+    private final Map<Integer, RegexNode> groups;
     private final Map<String, Integer> names;
     private final List<Instruction> code = new ArrayList<>();
     private int registers;
     private int terms;
     private int depth;
 
-    PatternCompiler(Map<Integer, Term> groups, Map<String, Integer> names) {
+    PatternCompiler(Map<Integer, RegexNode> groups, Map<String, Integer> names) {
         this.groups = groups;
         this.names = new HashMap<>(names);
         groups.keySet().forEach(group -> this.names.put(group.toString(), group));
         registers = Program.register(groups.size());
     }
 
-    Program compile(Term whole) {
+    Program compile(RegexNode whole) {
         int start = emit(whole, add(Op.MATCH, 0, 0));
         Map<Integer, Integer> subroutines = new HashMap<>();
         for (int i = 0; i < code.size(); i++) {
@@ -46,32 +46,32 @@ final class PatternCompiler {
     }
 
     /** Returns the index of the term's first instruction. */
-    private int emit(Term term, int next) {
+    private int emit(RegexNode term, int next) {
         enter();
         int start = switch (term) {
-            case Term.Literal _ -> sequence(List.of(term), next);
-            case Term.AnyOf _ -> repeat(new Term.Repeat(term, 1, 1, true), next);
-            case Term.Sequence(var parts) -> sequence(parts, next);
-            case Term.Alternatives(var branches) -> firstOf(branches, branch -> emit(branch, next));
-            case Term.Capture(var group, var body) ->
+            case RegexNode.Literal _ -> sequence(List.of(term), next);
+            case RegexNode.AnyOf _ -> repeat(new RegexNode.Repeat(term, 1, 1, true), next);
+            case RegexNode.Sequence(var parts) -> sequence(parts, next);
+            case RegexNode.Alternatives(var branches) -> firstOf(branches, branch -> emit(branch, next));
+            case RegexNode.Capture(var group, var body) ->
                 add(
                         Op.SAVE_POSITION,
                         emit(body, add(Op.CAPTURE, next, Program.register(group))),
                         Program.register(group) + 2);
-            case Term.Atomic(var body) -> {
+            case RegexNode.Atomic(var body) -> {
                 int mark = registers++;
                 yield add(Op.MARK, emit(body, add(Op.CUT, next, mark)), mark);
             }
-            case Term.Conditional(var condition, var yes, var no) -> {
+            case RegexNode.Conditional(var condition, var yes, var no) -> {
                 int mark = registers++;
                 int matched = emit(condition, add(Op.CUT, emit(yes, next), mark));
                 yield add(Op.MARK, add(split(matched, emit(no, next), true)), mark);
             }
-            case Term.Repeat repeat -> repeat(repeat, next);
-            case Term.Look look -> look(look, next);
-            case Term.WordBoundary(var word) -> add(new Instruction(Op.WORD_BOUNDARY, next, 0, 0, word));
-            case Term.Reference(var op, var name) -> add(op, next, group(name));
-            case Term.Simple(var op) -> add(op, next, 0);
+            case RegexNode.Repeat repeat -> repeat(repeat, next);
+            case RegexNode.Look look -> look(look, next);
+            case RegexNode.WordBoundary(var word) -> add(new Instruction(Op.WORD_BOUNDARY, next, 0, 0, word));
+            case RegexNode.Reference(var op, var name) -> add(op, next, group(name));
+            case RegexNode.Simple(var op) -> add(op, next, 0);
         };
         depth--;
         return start;
@@ -91,11 +91,11 @@ final class PatternCompiler {
         return number;
     }
 
-    private int sequence(List<Term> parts, int next) {
+    private int sequence(List<RegexNode> parts, int next) {
         int start = next;
         for (int i = parts.size() - 1; i >= 0; ) {
             StringBuilder literal = new StringBuilder();
-            for (; i >= 0 && parts.get(i) instanceof Term.Literal(var c); i--) {
+            for (; i >= 0 && parts.get(i) instanceof RegexNode.Literal(var c); i--) {
                 literal.appendCodePoint(c);
                 terms++;
             }
@@ -112,7 +112,7 @@ final class PatternCompiler {
         return start;
     }
 
-    private int firstOf(List<Term> branches, ToIntFunction<Term> emitter) {
+    private int firstOf(List<RegexNode> branches, ToIntFunction<RegexNode> emitter) {
         int start = emitter.applyAsInt(branches.getLast());
         for (int i = branches.size() - 2; i >= 0; i--) {
             start = add(split(emitter.applyAsInt(branches.get(i)), start, true));
@@ -120,21 +120,22 @@ final class PatternCompiler {
         return start;
     }
 
-    private int repeat(Term.Repeat repeat, int next) {
-        if (repeat.body() instanceof Term.Literal && repeat.min() == 1 && repeat.max() == Term.UNBOUNDED) {
+    private int repeat(RegexNode.Repeat repeat, int next) {
+        if (repeat.body() instanceof RegexNode.Literal && repeat.min() == 1 && repeat.max() == RegexNode.UNBOUNDED) {
             // The first copy stays a literal, so that ^a+ has a prefix for index bounds.
             return emit(
-                    repeat.body(), repeat(new Term.Repeat(repeat.body(), 0, Term.UNBOUNDED, repeat.greedy()), next));
+                    repeat.body(),
+                    repeat(new RegexNode.Repeat(repeat.body(), 0, RegexNode.UNBOUNDED, repeat.greedy()), next));
         }
-        Term body = repeat.body() instanceof Term.Literal(var c)
-                ? new Term.AnyOf(new CodePoints(new UnicodeSet(c, c)))
+        RegexNode body = repeat.body() instanceof RegexNode.Literal(var c)
+                ? new RegexNode.AnyOf(new CodePoints(new UnicodeSet(c, c)))
                 : repeat.body();
-        if (body instanceof Term.AnyOf(var set)) {
+        if (body instanceof RegexNode.AnyOf(var set)) {
             return add(new Instruction(repeat.greedy() ? Op.GREEDY : Op.LAZY, next, repeat.min(), repeat.max(), set));
         }
         int start = next;
         int copies = repeat.min();
-        if (repeat.max() == Term.UNBOUNDED) {
+        if (repeat.max() == RegexNode.UNBOUNDED) {
             int entered = registers++;
             int loop = add(Op.FAIL, 0, 0); // Replaced once the body's address is known.
             int iteration = add(
@@ -152,11 +153,11 @@ final class PatternCompiler {
         return start;
     }
 
-    private int look(Term.Look look, int next) {
+    private int look(RegexNode.Look look, int next) {
         int mark = registers++;
         int position = registers++;
         int exit = add(Op.CUT, add(Op.RESTORE_POSITION, next, position), mark);
-        List<Term> branches = look.body() instanceof Term.Alternatives(var all) ? all : List.of(look.body());
+        List<RegexNode> branches = look.body() instanceof RegexNode.Alternatives(var all) ? all : List.of(look.body());
         int start = firstOf(
                 branches,
                 branch -> look.behind() ? add(Op.STEP_BACK, emit(branch, exit), length(branch)) : emit(branch, exit));
@@ -164,20 +165,21 @@ final class PatternCompiler {
     }
 
     /** The number of characters that a term in a lookbehind matches. */
-    private int length(Term term) {
+    private int length(RegexNode term) {
         enter();
         long length = switch (term) {
-            case Term.Literal _, Term.AnyOf _ -> 1;
-            case Term.Look _, Term.WordBoundary _ -> 0;
-            case Term.Simple(var op) -> op == Op.GRAPHEME ? -1 : 0;
-            case Term.Sequence(var parts) ->
+            case RegexNode.Literal _, RegexNode.AnyOf _ -> 1;
+            case RegexNode.Look _, RegexNode.WordBoundary _ -> 0;
+            case RegexNode.Simple(var op) -> op == Op.GRAPHEME ? -1 : 0;
+            case RegexNode.Sequence(var parts) ->
                 parts.stream().mapToLong(this::length).sum();
-            case Term.Alternatives(var branches) -> commonLength(branches);
-            case Term.Conditional conditional -> commonLength(List.of(conditional.yes(), conditional.no()));
-            case Term.Capture capture -> length(capture.body());
-            case Term.Atomic(var body) -> length(body);
-            case Term.Repeat repeat -> repeat.min() == repeat.max() ? (long) repeat.min() * length(repeat.body()) : -1;
-            case Term.Reference _ -> -1;
+            case RegexNode.Alternatives(var branches) -> commonLength(branches);
+            case RegexNode.Conditional conditional -> commonLength(List.of(conditional.yes(), conditional.no()));
+            case RegexNode.Capture capture -> length(capture.body());
+            case RegexNode.Atomic(var body) -> length(body);
+            case RegexNode.Repeat repeat ->
+                repeat.min() == repeat.max() ? (long) repeat.min() * length(repeat.body()) : -1;
+            case RegexNode.Reference _ -> -1;
         };
         if (length < 0 || length > Integer.MAX_VALUE) {
             throw Pattern.invalid("lookbehind assertion is not fixed length");
@@ -186,7 +188,7 @@ final class PatternCompiler {
         return (int) length;
     }
 
-    private int commonLength(List<Term> branches) {
+    private int commonLength(List<RegexNode> branches) {
         int[] lengths = branches.stream().mapToInt(this::length).distinct().toArray();
         return lengths.length == 1 ? lengths[0] : -1;
     }

@@ -23,7 +23,7 @@ final class PatternParser {
 
     private final PatternReader in;
     private final Map<String, Integer> names = new HashMap<>();
-    private final Map<Integer, Term> groups = new HashMap<>();
+    private final Map<Integer, RegexNode> groups = new HashMap<>();
     private int lastGroup;
     private int depth;
 
@@ -33,7 +33,7 @@ final class PatternParser {
 
     static Program parse(PatternReader in) {
         PatternParser parser = new PatternParser(in);
-        Term whole = oneOf(parser.branches(false));
+        RegexNode whole = oneOf(parser.branches(false));
         if (!in.atEnd()) {
             throw Pattern.invalid("unmatched closing parenthesis");
         }
@@ -41,22 +41,22 @@ final class PatternParser {
         return new PatternCompiler(parser.groups, parser.names).compile(whole);
     }
 
-    private static Term oneOf(List<Term> branches) {
-        return branches.size() == 1 ? branches.getFirst() : new Term.Alternatives(branches);
+    private static RegexNode oneOf(List<RegexNode> branches) {
+        return branches.size() == 1 ? branches.getFirst() : new RegexNode.Alternatives(branches);
     }
 
-    private List<Term> branches(boolean shareGroupNumbers) {
-        List<Term> branches = new ArrayList<>();
+    private List<RegexNode> branches(boolean shareGroupNumbers) {
+        List<RegexNode> branches = new ArrayList<>();
         int before = lastGroup;
         int highest = lastGroup;
         do {
             lastGroup = shareGroupNumbers ? before : lastGroup;
-            List<Term> terms = new ArrayList<>();
+            List<RegexNode> terms = new ArrayList<>();
             in.skipIgnored();
             while (!in.atEnd() && !in.sees("|") && !in.sees(")")) {
                 terms.add(repeated(atom()));
             }
-            branches.add(terms.size() == 1 ? terms.getFirst() : new Term.Sequence(terms));
+            branches.add(terms.size() == 1 ? terms.getFirst() : new RegexNode.Sequence(terms));
             highest = Math.max(highest, lastGroup);
         } while (in.accept("|"));
         lastGroup = highest;
@@ -68,10 +68,10 @@ final class PatternParser {
     private @Nullable Counts quantifier() {
         in.skipIgnored();
         if (in.accept("*")) {
-            return new Counts(0, Term.UNBOUNDED);
+            return new Counts(0, RegexNode.UNBOUNDED);
         }
         if (in.accept("+")) {
-            return new Counts(1, Term.UNBOUNDED);
+            return new Counts(1, RegexNode.UNBOUNDED);
         }
         if (in.accept("?")) {
             return new Counts(0, 1);
@@ -90,7 +90,7 @@ final class PatternParser {
 
     private static int count(String digits) {
         if (digits.isEmpty()) {
-            return Term.UNBOUNDED;
+            return RegexNode.UNBOUNDED;
         }
         if (digits.length() > 9 || Integer.parseInt(digits) > MAX_COUNT) {
             throw Pattern.invalid("number too big in {} quantifier");
@@ -98,17 +98,17 @@ final class PatternParser {
         return Integer.parseInt(digits);
     }
 
-    private Term repeated(Term atom) {
-        Term term = atom;
+    private RegexNode repeated(RegexNode atom) {
+        RegexNode term = atom;
         for (Counts counts = quantifier(); counts != null; counts = quantifier()) {
             term = in.accept("+")
-                    ? new Term.Atomic(new Term.Repeat(term, counts.min, counts.max, true))
-                    : new Term.Repeat(term, counts.min, counts.max, in.accept("?") == in.has('U'));
+                    ? new RegexNode.Atomic(new RegexNode.Repeat(term, counts.min, counts.max, true))
+                    : new RegexNode.Repeat(term, counts.min, counts.max, in.accept("?") == in.has('U'));
         }
         return term;
     }
 
-    private Term atom() {
+    private RegexNode atom() {
         if (quantifier() != null) {
             throw Pattern.invalid("quantifier does not follow a repeatable item");
         }
@@ -116,48 +116,50 @@ final class PatternParser {
             return group();
         }
         if (in.accept(".")) {
-            return new Term.AnyOf(in.has('s') ? CodePoints.ALL : CodePoints.NOT_NEWLINE);
+            return new RegexNode.AnyOf(in.has('s') ? CodePoints.ALL : CodePoints.NOT_NEWLINE);
         }
         if (in.accept("^")) {
-            return new Term.Simple(in.has('m') ? Op.LINE_START : Op.TEXT_START);
+            return new RegexNode.Simple(in.has('m') ? Op.LINE_START : Op.TEXT_START);
         }
         if (in.accept("$")) {
-            return new Term.Simple(in.has('m') ? Op.LINE_END : Op.FINAL_LINE_END);
+            return new RegexNode.Simple(in.has('m') ? Op.LINE_END : Op.FINAL_LINE_END);
         }
         boolean wordEnd = in.accept("[[:>:]]");
         if (wordEnd || in.accept("[[:<:]]")) {
             CodePoints word = in.wordCharacters();
-            return new Term.Sequence(
-                    List.of(new Term.WordBoundary(word), new Term.Look(new Term.AnyOf(word), wordEnd)));
+            return new RegexNode.Sequence(
+                    List.of(new RegexNode.WordBoundary(word), new RegexNode.Look(new RegexNode.AnyOf(word), wordEnd)));
         }
         return !in.sees("\\N{U+") && in.accept("\\") ? escape() : in.singleCharacter();
     }
 
-    private Term escape() {
+    private RegexNode escape() {
         int c = in.next();
         return switch (c) {
-            case 'A' -> new Term.Simple(Op.TEXT_START);
-            case 'z' -> new Term.Simple(Op.TEXT_END);
-            case 'Z' -> new Term.Simple(Op.FINAL_LINE_END);
-            case 'G' -> new Term.Simple(Op.SEARCH_START);
-            case 'K' -> new Term.Simple(Op.RESET_START);
-            case 'X' -> new Term.Simple(Op.GRAPHEME);
-            case 'b' -> new Term.WordBoundary(in.wordCharacters());
-            case 'B' -> Term.not(new Term.WordBoundary(in.wordCharacters()));
-            case 'N' -> new Term.AnyOf(CodePoints.NOT_NEWLINE);
+            case 'A' -> new RegexNode.Simple(Op.TEXT_START);
+            case 'z' -> new RegexNode.Simple(Op.TEXT_END);
+            case 'Z' -> new RegexNode.Simple(Op.FINAL_LINE_END);
+            case 'G' -> new RegexNode.Simple(Op.SEARCH_START);
+            case 'K' -> new RegexNode.Simple(Op.RESET_START);
+            case 'X' -> new RegexNode.Simple(Op.GRAPHEME);
+            case 'b' -> new RegexNode.WordBoundary(in.wordCharacters());
+            case 'B' -> RegexNode.not(new RegexNode.WordBoundary(in.wordCharacters()));
+            case 'N' -> new RegexNode.AnyOf(CodePoints.NOT_NEWLINE);
             case 'R' ->
-                new Term.Atomic(new Term.Alternatives(List.of(
-                        new Term.Sequence(List.of(new Term.Literal('\r'), new Term.Literal('\n'))),
-                        new Term.AnyOf(new CodePoints(NamedClasses.verticalSpace())))));
+                new RegexNode.Atomic(new RegexNode.Alternatives(List.of(
+                        new RegexNode.Sequence(List.of(new RegexNode.Literal('\r'), new RegexNode.Literal('\n'))),
+                        new RegexNode.AnyOf(new CodePoints(NamedClasses.verticalSpace())))));
             case 'k' -> backreference(groupName());
             case 'g' ->
-                in.sees("<") || in.sees("'") ? new Term.Reference(Op.CALL, groupName()) : backreference(groupName());
+                in.sees("<") || in.sees("'")
+                        ? new RegexNode.Reference(Op.CALL, groupName())
+                        : backreference(groupName());
             default -> numberedReferenceOrCharacter(c);
         };
     }
 
     /** Several digits are an octal character unless that many groups precede them. */
-    private Term numberedReferenceOrCharacter(int first) {
+    private RegexNode numberedReferenceOrCharacter(int first) {
         in.unread(Character.charCount(first));
         MatchResult digits = first >= '1' && first <= '9' ? in.accept(NUMBER) : null;
         if (digits != null) {
@@ -170,8 +172,8 @@ final class PatternParser {
         return in.singleCharacter();
     }
 
-    private Term backreference(String group) {
-        return new Term.Reference(in.has('i') ? Op.FOLDED_BACKREFERENCE : Op.BACKREFERENCE, group);
+    private RegexNode backreference(String group) {
+        return new RegexNode.Reference(in.has('i') ? Op.FOLDED_BACKREFERENCE : Op.BACKREFERENCE, group);
     }
 
     /** Reads a name or number in any of the three kinds of delimiters, or a bare number. */
@@ -200,7 +202,7 @@ final class PatternParser {
         return Integer.toString(base + Integer.parseInt(reference));
     }
 
-    private Term group() {
+    private RegexNode group() {
         if (in.accept("*")) {
             return verb(in.until(')'));
         }
@@ -211,7 +213,7 @@ final class PatternParser {
             return lookaround();
         }
         if (in.accept(">")) {
-            return new Term.Atomic(body());
+            return new RegexNode.Atomic(body());
         }
         if (in.accept("|")) {
             return oneOf(enclosedBranches(true));
@@ -223,7 +225,7 @@ final class PatternParser {
             return backreference(in.until(')'));
         }
         if (in.accept("P>") || in.accept("&")) {
-            return new Term.Reference(Op.CALL, in.until(')'));
+            return new RegexNode.Reference(Op.CALL, in.until(')'));
         }
         if (in.accept("P") || in.sees("<") || in.sees("'")) {
             String name = groupName();
@@ -241,11 +243,11 @@ final class PatternParser {
         if (!NUMBER.matcher(called).matches()) {
             throw Pattern.invalid("unrecognized character after (? or (?-");
         }
-        return new Term.Reference(Op.CALL, absolute(called));
+        return new RegexNode.Reference(Op.CALL, absolute(called));
     }
 
-    private static Term verb(String name) {
-        return new Term.Simple(
+    private static RegexNode verb(String name) {
+        return new RegexNode.Simple(
                 switch (name) {
                     case "F", "FAIL" -> Op.FAIL;
                     case "SKIP" -> Op.SKIP;
@@ -255,64 +257,64 @@ final class PatternParser {
                 });
     }
 
-    private Term withOptions(MatchResult change) {
+    private RegexNode withOptions(MatchResult change) {
         String outer = in.options();
         String inner = (change.group(1).isEmpty() ? outer : outer.replaceAll("[imnsx]", "")) + change.group(2);
         in.setOptions(change.group(3).isEmpty() ? inner : inner.replaceAll("[" + change.group(3) + "]", ""));
         if (change.group(4).equals(")")) {
-            return Term.EMPTY;
+            return RegexNode.EMPTY;
         }
-        Term body = body();
+        RegexNode body = body();
         in.setOptions(outer);
         return body;
     }
 
-    private Term lookaround() {
+    private RegexNode lookaround() {
         boolean behind = in.accept("<");
         if (in.accept("!")) {
-            return Term.not(new Term.Look(body(), behind));
+            return RegexNode.not(new RegexNode.Look(body(), behind));
         }
         expect("=");
-        return new Term.Look(body(), behind);
+        return new RegexNode.Look(body(), behind);
     }
 
-    private Term conditional() {
-        Term condition;
+    private RegexNode conditional() {
+        RegexNode condition;
         if (in.accept("?")) {
             condition = lookaround();
         } else if (in.accept("DEFINE)")) {
-            condition = new Term.Simple(Op.FAIL);
+            condition = new RegexNode.Simple(Op.FAIL);
         } else if (in.sees("<") || in.sees("'")) {
-            condition = new Term.Reference(Op.GROUP_IS_SET, groupName());
+            condition = new RegexNode.Reference(Op.GROUP_IS_SET, groupName());
             expect(")");
         } else {
-            condition = new Term.Reference(Op.GROUP_IS_SET, absolute(in.until(')')));
+            condition = new RegexNode.Reference(Op.GROUP_IS_SET, absolute(in.until(')')));
         }
-        List<Term> branches = enclosedBranches(false);
+        List<RegexNode> branches = enclosedBranches(false);
         if (branches.size() > 2) {
             throw Pattern.invalid("conditional subpattern contains more than two branches");
         }
-        return new Term.Conditional(
-                condition, branches.getFirst(), branches.size() == 2 ? branches.get(1) : Term.EMPTY);
+        return new RegexNode.Conditional(
+                condition, branches.getFirst(), branches.size() == 2 ? branches.get(1) : RegexNode.EMPTY);
     }
 
-    private Term capture() {
+    private RegexNode capture() {
         int number = ++lastGroup;
-        Term body = body();
+        RegexNode body = body();
         groups.putIfAbsent(number, body);
-        return new Term.Capture(number, body);
+        return new RegexNode.Capture(number, body);
     }
 
-    private Term body() {
+    private RegexNode body() {
         return oneOf(enclosedBranches(false));
     }
 
-    private List<Term> enclosedBranches(boolean shareGroupNumbers) {
+    private List<RegexNode> enclosedBranches(boolean shareGroupNumbers) {
         if (++depth > MAX_DEPTH) {
             throw Pattern.invalid("parentheses are too deeply nested");
         }
         String outer = in.options();
-        List<Term> branches = branches(shareGroupNumbers);
+        List<RegexNode> branches = branches(shareGroupNumbers);
         expect(")");
         in.setOptions(outer);
         depth--;

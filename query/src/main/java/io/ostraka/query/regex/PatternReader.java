@@ -121,7 +121,7 @@ final class PatternReader {
     }
 
     /** Reads a term that matches exactly one character. */
-    Term singleCharacter() {
+    RegexNode singleCharacter() {
         if (strict && sees("[:") && accept(POSIX_CLASS) != null) {
             throw Pattern.invalid("POSIX named classes are supported only within a class");
         }
@@ -129,11 +129,11 @@ final class PatternReader {
         if (set == null) {
             int c = character();
             if (!has('i')) {
-                return new Term.Literal(c);
+                return new RegexNode.Literal(c);
             }
             set = new UnicodeSet(c, c).closeOver(UnicodeSet.SIMPLE_CASE_INSENSITIVE);
         }
-        return new Term.AnyOf(new CodePoints(set));
+        return new RegexNode.AnyOf(new CodePoints(set));
     }
 
     private UnicodeSet bracketClass() {

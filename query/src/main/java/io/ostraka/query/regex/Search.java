@@ -53,9 +53,9 @@ final class Search {
                 if (matchAt(start)) {
                     return true;
                 }
-                if (first.op() == Op.GREEDY && first.second() == Term.UNBOUNDED) {
+                if (first.op() == Op.GREEDY && first.second() == RegexNode.UNBOUNDED) {
                     // A later start within the leading run would try the same continuations again.
-                    nextStart = Math.max(nextStart, text.span(start, first.set(), 0, Term.UNBOUNDED));
+                    nextStart = Math.max(nextStart, text.span(start, first.set(), 0, RegexNode.UNBOUNDED));
                 }
             }
         }

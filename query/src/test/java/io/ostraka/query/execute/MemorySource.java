@@ -5,8 +5,8 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.query.TestRun;
 import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.query.index.IndexKeys;
-import io.ostraka.query.index.KeyRange;
 import io.ostraka.query.plan.PlannedIndex;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -65,7 +65,7 @@ public final class MemorySource implements Source {
     }
 
     @Override
-    public Walk<Entry> entries(IndexDefinition index, KeyRange range, boolean backwards) {
+    public Walk<Entry> entries(IndexDefinition index, IndexKeyRange range, boolean backwards) {
         List<Entry> entries = new ArrayList<>(all.computeIfAbsent(index.name(), _ -> entries(index)));
         entries.removeIf(entry -> !range.contains(entry.key()));
         Comparator<Entry> order = Comparator.comparing((Entry entry) -> new KeyString(entry.key(), entry.typeBits()))

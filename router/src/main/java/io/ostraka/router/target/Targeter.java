@@ -15,7 +15,7 @@ import io.ostraka.query.filter.Interval;
 import io.ostraka.query.filter.Intervals;
 import io.ostraka.query.index.IndexBounds;
 import io.ostraka.query.index.IndexField;
-import io.ostraka.query.index.KeyRange;
+import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.router.routing.Routing;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +83,7 @@ public final class Targeter {
 
     private static void addOwners(RoutingTable table, IndexBounds bounds, Set<ShardId> owners) {
         int last = bounds.bounded() - 1;
-        List<KeyRange> ranges = bounds.ranges();
+        List<IndexKeyRange> ranges = bounds.ranges();
         if (last >= 0
                 && last + 1 < bounds.fields().size()
                 && !bounds.fields().get(last).isPoints()
@@ -99,7 +99,7 @@ public final class Targeter {
             ranges = bounds.with(last, values.intersect(ends.complement()), RANGES_MAX)
                     .ranges();
         }
-        for (KeyRange range : ranges) {
+        for (IndexKeyRange range : ranges) {
             owners.addAll(table.ownersIn(range.low(), range.high(), false));
         }
     }

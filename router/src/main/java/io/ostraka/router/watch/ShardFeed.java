@@ -1,5 +1,6 @@
 package io.ostraka.router.watch;
 
+import io.ostraka.command.request.ClusterTimeRequests.AdvanceTimeRequest;
 import io.ostraka.command.watch.ResumeToken;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
@@ -176,8 +177,8 @@ final class ShardFeed {
             ShardCursor there = cursor.get();
             reachedAtNanos = now;
             reaching = services.threads().begin(() -> {
-                Operation operation =
-                        Operation.ofProcess("_ostrakaReach", "admin", Deadline.in(services.clock(), WAITS_MILLIS));
+                Operation operation = Operation.ofProcess(
+                        AdvanceTimeRequest.NAME, "admin", Deadline.in(services.clock(), WAITS_MILLIS));
                 try {
                     there.reach(new BsonTimestamp(time), operation);
                 } catch (CommandException failed) {

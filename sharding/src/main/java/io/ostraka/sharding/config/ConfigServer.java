@@ -29,7 +29,7 @@ import io.ostraka.sharding.config.chunks.ChunkCommands;
 import io.ostraka.sharding.config.chunks.ChunkCommitCommands;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.collections.ChangeCollectionCommand;
-import io.ostraka.sharding.config.collections.CollectionCommands;
+import io.ostraka.sharding.config.collections.CollectionDdlCommands;
 import io.ostraka.sharding.config.collections.RefineCommand;
 import io.ostraka.sharding.config.collections.SetShardKeyCommand;
 import io.ostraka.sharding.config.collections.ShardCollectionCommand;
@@ -279,7 +279,7 @@ public final class ConfigServer implements AutoCloseable {
         all.addAll(new RoutingCommands(services).all());
         all.addAll(new ChunkCommitCommands(services, moves).all());
         all.addAll(new ChunkCommands(services, moves).all());
-        all.addAll(new CollectionCommands(services).all());
+        all.addAll(new CollectionDdlCommands(services).all());
         all.addAll(new BalancerCommands(services, balancer, moves).all());
         ZoneCommands ranges = new ZoneCommands(services, zones, balancer::wake);
         all.addAll(ranges.all());

@@ -23,6 +23,7 @@ import io.ostraka.sharding.ddl.MovePrimary;
 import io.ostraka.sharding.ddl.RenameCollection;
 import io.ostraka.sharding.protocol.MembershipRequests.ConfirmRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.IsChangingRequest;
+import io.ostraka.sharding.protocol.Replies.IsChangingReply;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonArray;
@@ -84,9 +85,7 @@ final class RoutingCommands {
                         .handle((request, _) -> {
                             // Whoever leads no more knows nothing of the changes that began since.
                             services.store().confirm();
-                            return new BsonDocument(
-                                    "changing",
-                                    BsonBoolean.valueOf(services.driver().isChanging(request.namespace())));
+                            return new IsChangingReply(services.driver().isChanging(request.namespace())).toBson();
                         }));
     }
 

@@ -13,6 +13,7 @@ import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.protocol.DdlRequests.CreateCollectionRequest;
 import io.ostraka.sharding.protocol.DdlRequests.PrepareCollectionRequest;
 import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
+import io.ostraka.sharding.protocol.ShardingOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,31 +52,29 @@ public final class ShardCollection implements Coordinator {
      * @param shards all that may get chunks, the primary first
      * @param chunks how many chunks a hashed collection that is empty begins with
      * @param homes where the ranges of zones must be, if it is empty
-     * @param presplit whether the homes are cut by the hashed field, which only an empty collection lets
-     * @param unsplittable whether the collection is tracked only so that it can be moved
      */
     public record Request(
             Namespace namespace,
             ShardKey key,
-            boolean unique,
-            boolean implicitlyCreateIndex,
-            boolean enforceUniquenessCheck,
-            boolean simpleCollation,
+            Set<ShardingOption> options,
             List<ShardId> shards,
             int chunks,
             List<Distribution.Home> homes,
-            boolean presplit,
+
             ObjectId epoch,
             BsonTimestamp timestamp,
-            long wallMillis,
-            boolean unsplittable) {
+            long wallMillis) {
+        public boolean has(ShardingOption option) {
+            return options.contains(option);
+        }
+
         BsonDocument toBson() {
             return new BsonDocument("ns", new BsonString(namespace.toString()))
                     .append("key", key.toBson())
-                    .append("unique", BsonBoolean.valueOf(unique))
-                    .append("implicitlyCreateIndex", BsonBoolean.valueOf(implicitlyCreateIndex))
-                    .append("enforceUniquenessCheck", BsonBoolean.valueOf(enforceUniquenessCheck))
-                    .append("simpleCollation", BsonBoolean.valueOf(simpleCollation))
+                    .append("unique", BsonBoolean.valueOf(has(ShardingOption.UNIQUE)))
+                    .append("implicitlyCreateIndex", BsonBoolean.valueOf(has(ShardingOption.IMPLICITLY_CREATE_INDEX)))
+                    .append("enforceUniquenessCheck", BsonBoolean.valueOf(has(ShardingOption.ENFORCE_UNIQUENESS_CHECK)))
+                    .append("simpleCollation", BsonBoolean.valueOf(has(ShardingOption.SIMPLE_COLLATION)))
                     .append("shards", ShardNames.toBson(shards))
                     .append("chunks", new BsonInt32(chunks))
                     .append(
@@ -83,32 +82,40 @@ public final class ShardCollection implements Coordinator {
                             new BsonArray(homes.stream()
                                     .map(Distribution.Home::toBson)
                                     .toList()))
-                    .append("presplit", BsonBoolean.valueOf(presplit))
+                    .append("presplit", BsonBoolean.valueOf(has(ShardingOption.PRESPLIT_HASHED_ZONES)))
                     .append("epoch", new BsonObjectId(epoch))
                     .append("timestamp", timestamp)
                     .append("at", new BsonDateTime(wallMillis))
-                    .append("unsplittable", BsonBoolean.valueOf(unsplittable));
+                    .append("unsplittable", BsonBoolean.valueOf(has(ShardingOption.UNSPLITTABLE)));
         }
 
         static Request of(BsonDocument stored) {
             List<ShardId> shards = ShardNames.of(stored.getArray("shards"));
+            Set<ShardingOption> options = ShardingOption.enabled(Map.of(
+                    ShardingOption.UNIQUE,
+                    stored.getBoolean("unique").getValue(),
+                    ShardingOption.IMPLICITLY_CREATE_INDEX,
+                    stored.getBoolean("implicitlyCreateIndex").getValue(),
+                    ShardingOption.ENFORCE_UNIQUENESS_CHECK,
+                    stored.getBoolean("enforceUniquenessCheck").getValue(),
+                    ShardingOption.SIMPLE_COLLATION,
+                    stored.getBoolean("simpleCollation").getValue(),
+                    ShardingOption.PRESPLIT_HASHED_ZONES,
+                    stored.getBoolean("presplit", BsonBoolean.FALSE).getValue(),
+                    ShardingOption.UNSPLITTABLE,
+                    stored.getBoolean("unsplittable", BsonBoolean.FALSE).getValue()));
             return new Request(
                     Namespace.parse(stored.getString("ns").getValue()),
                     ShardKey.of(stored.getDocument("key")),
-                    stored.getBoolean("unique").getValue(),
-                    stored.getBoolean("implicitlyCreateIndex").getValue(),
-                    stored.getBoolean("enforceUniquenessCheck").getValue(),
-                    stored.getBoolean("simpleCollation").getValue(),
+                    options,
                     shards,
                     stored.getInt32("chunks").getValue(),
                     stored.getArray("homes", new BsonArray()).stream()
                             .map(home -> Distribution.Home.of(home.asDocument()))
                             .toList(),
-                    stored.getBoolean("presplit", BsonBoolean.FALSE).getValue(),
                     stored.getObjectId("epoch").getValue(),
                     stored.getTimestamp("timestamp"),
-                    stored.getDateTime("at").getValue(),
-                    stored.getBoolean("unsplittable", BsonBoolean.FALSE).getValue());
+                    stored.getDateTime("at").getValue());
         }
     }
 
@@ -198,7 +205,7 @@ public final class ShardCollection implements Coordinator {
             case Event.Replied(var _, var replies)
             when state == State.PREPARE -> {
                 prepared = replies.get(primary()).clone();
-                if (request.presplit && !isEmpty()) {
+                if (request.has(ShardingOption.PRESPLIT_HASHED_ZONES) && !isEmpty()) {
                     error = INVALID_OPTIONS
                             .because(
                                     "presplitHashedZones requires an empty collection, but '%s' has documents",
@@ -242,7 +249,12 @@ public final class ShardCollection implements Coordinator {
 
     private List<ReshardPlan.Part> parts() {
         return isEmpty()
-                ? Distribution.first(request.key, request.chunks, request.homes, request.presplit, request.shards)
+                ? Distribution.first(
+                        request.key,
+                        request.chunks,
+                        request.homes,
+                        request.has(ShardingOption.PRESPLIT_HASHED_ZONES),
+                        request.shards)
                 : Distribution.first(request.key, 1, List.of(), false, request.shards);
     }
 
@@ -286,15 +298,7 @@ public final class ShardCollection implements Coordinator {
     }
 
     private BsonDocument prepareCommand() {
-        return new PrepareCollectionRequest(
-                        request.namespace,
-                        request.key,
-                        request.unique,
-                        request.implicitlyCreateIndex,
-                        request.enforceUniquenessCheck,
-                        request.simpleCollation,
-                        request.unsplittable)
-                .toBson();
+        return new PrepareCollectionRequest(request.namespace, request.key, request.options).toBson();
     }
 
     private UUID uuid() {
@@ -305,7 +309,12 @@ public final class ShardCollection implements Coordinator {
     private CollectionRow row() {
         Generation generation = new Generation(request.epoch, request.timestamp);
         CollectionRow row = CollectionRow.create(
-                request.namespace, uuid(), request.key, request.unique, generation, request.wallMillis);
+                request.namespace,
+                uuid(),
+                request.key,
+                request.has(ShardingOption.UNIQUE),
+                generation,
+                request.wallMillis);
         BsonDocument options = prepared.getDocument("options", new BsonDocument());
         if (options.isDocument("collation")) {
             row = row.collated(options.getDocument("collation"));
@@ -313,7 +322,7 @@ public final class ShardCollection implements Coordinator {
         if (options.isDocument("timeseries")) {
             row = row.withTimeSeries(options.getDocument("timeseries"));
         }
-        return request.unsplittable ? row.unsplittable() : row;
+        return request.has(ShardingOption.UNSPLITTABLE) ? row.unsplittable() : row;
     }
 
     private List<ChunkRow> chunks() {
@@ -329,10 +338,12 @@ public final class ShardCollection implements Coordinator {
     /** Asks the primary shard to log the change event. It travels as a comment, which older shards accept and ignore. */
     private Map<ShardId, BsonDocument> releasesWithEvent() {
         Map<ShardId, BsonDocument> commands = releases();
-        if (!request.unsplittable) {
+        if (!request.has(ShardingOption.UNSPLITTABLE)) {
             BsonDocument description = new BsonDocument("shardKey", request.key.pattern())
-                    .append("unique", BsonBoolean.valueOf(request.unique))
-                    .append("presplitHashedZones", BsonBoolean.valueOf(request.presplit))
+                    .append("unique", BsonBoolean.valueOf(request.has(ShardingOption.UNIQUE)))
+                    .append(
+                            "presplitHashedZones",
+                            BsonBoolean.valueOf(request.has(ShardingOption.PRESPLIT_HASHED_ZONES)))
                     .append("capped", BsonBoolean.FALSE);
             commands.get(primary())
                     .append(

@@ -6,7 +6,9 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.index.IndexDefinition;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
@@ -21,35 +23,38 @@ public final class DdlRequests {
     private DdlRequests() {}
 
     /** Ensures the collection and its shard key index, and blocks writes. */
-    public record PrepareCollectionRequest(
-            Namespace namespace,
-            ShardKey key,
-            boolean unique,
-            boolean implicitlyCreateIndex,
-            boolean enforceUniquenessCheck,
-            boolean simpleCollation,
-            boolean unsplittable) {
+    public record PrepareCollectionRequest(Namespace namespace, ShardKey key, Set<ShardingOption> options) {
         public static final String NAME = "_shardsvrPrepareCollection";
+
+        public boolean has(ShardingOption option) {
+            return options.contains(option);
+        }
 
         public static PrepareCollectionRequest parse(Fields fields) {
             return new PrepareCollectionRequest(
                     Namespace.parse(fields.ownString()),
                     ShardKey.of(fields.requiredDocument("key").toBson()),
-                    fields.bool("unique", false),
-                    fields.bool("implicitlyCreateIndex", true),
-                    fields.bool("enforceUniquenessCheck", true),
-                    fields.bool("simpleCollation", true),
-                    fields.bool("unsplittable", false));
+                    ShardingOption.enabled(Map.of(
+                            ShardingOption.UNIQUE,
+                            fields.bool("unique", false),
+                            ShardingOption.IMPLICITLY_CREATE_INDEX,
+                            fields.bool("implicitlyCreateIndex", true),
+                            ShardingOption.ENFORCE_UNIQUENESS_CHECK,
+                            fields.bool("enforceUniquenessCheck", true),
+                            ShardingOption.SIMPLE_COLLATION,
+                            fields.bool("simpleCollation", true),
+                            ShardingOption.UNSPLITTABLE,
+                            fields.bool("unsplittable", false))));
         }
 
         public BsonDocument toBson() {
             return new BsonDocument(NAME, new BsonString(namespace.toString()))
                     .append("key", key.toBson())
-                    .append("unique", BsonBoolean.valueOf(unique))
-                    .append("implicitlyCreateIndex", BsonBoolean.valueOf(implicitlyCreateIndex))
-                    .append("enforceUniquenessCheck", BsonBoolean.valueOf(enforceUniquenessCheck))
-                    .append("simpleCollation", BsonBoolean.valueOf(simpleCollation))
-                    .append("unsplittable", BsonBoolean.valueOf(unsplittable));
+                    .append("unique", BsonBoolean.valueOf(has(ShardingOption.UNIQUE)))
+                    .append("implicitlyCreateIndex", BsonBoolean.valueOf(has(ShardingOption.IMPLICITLY_CREATE_INDEX)))
+                    .append("enforceUniquenessCheck", BsonBoolean.valueOf(has(ShardingOption.ENFORCE_UNIQUENESS_CHECK)))
+                    .append("simpleCollation", BsonBoolean.valueOf(has(ShardingOption.SIMPLE_COLLATION)))
+                    .append("unsplittable", BsonBoolean.valueOf(has(ShardingOption.UNSPLITTABLE)));
         }
     }
 

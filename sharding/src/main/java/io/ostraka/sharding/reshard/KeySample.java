@@ -5,15 +5,16 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.protocol.Replies.ReshardSampleReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardSampleRequest;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonInt64;
 
 /**
  * Shard keys of documents taken at random, to say where chunks of about one size would begin: {@code {documents, keys: [{}
@@ -27,7 +28,7 @@ final class KeySample {
     private KeySample() {}
 
     static BsonDocument of(MoverParts parts, ReshardSampleRequest request) {
-        BsonArray keys = new BsonArray();
+        List<BsonDocument> keys = new ArrayList<>();
         long documents = 0;
         try (View view = parts.member().view()) {
             Optional<CollectionEntry> entry = view.find(request.namespace());
@@ -56,10 +57,10 @@ final class KeySample {
                 }
             }
         }
-        return new BsonDocument("documents", new BsonInt64(documents)).append("keys", keys);
+        return new ReshardSampleReply(documents, keys).toBson();
     }
 
-    private static void take(ReshardSampleRequest request, CollectionEntry entry, Rows rows, BsonArray keys) {
+    private static void take(ReshardSampleRequest request, CollectionEntry entry, Rows rows, List<BsonDocument> keys) {
         RawDocument document = RawDocument.of(rows.value());
         if (View.owns(entry, document)) {
             keys.add(request.key().boundOf(document));

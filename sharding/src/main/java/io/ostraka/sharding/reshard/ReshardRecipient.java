@@ -16,6 +16,7 @@ import io.ostraka.node.view.View;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.protocol.Replies.ReshardingIsOpenReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardingIsOpenRequest;
 import io.ostraka.sharding.remote.ShardClients;
@@ -114,9 +115,8 @@ final class ReshardRecipient implements AutoCloseable {
                 return other;
             }
             // A request that was on its way for long must not begin what has ended.
-            if (!parts.config(new ReshardingIsOpenRequest(plan).toBson())
-                    .getBoolean("open")
-                    .getValue()) {
+            if (!ReshardingIsOpenReply.parse(parts.config(new ReshardingIsOpenRequest(plan).toBson()))
+                    .open()) {
                 throw RESHARD_COLLECTION_ABORTED.because("The resharding of '%s' has ended", plan.namespace());
             }
             if (other != null) {

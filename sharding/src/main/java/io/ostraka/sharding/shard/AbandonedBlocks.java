@@ -11,6 +11,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.Member;
 import io.ostraka.sharding.loop.Loop;
 import io.ostraka.sharding.protocol.MembershipRequests.IsChangingRequest;
+import io.ostraka.sharding.protocol.Replies.IsChangingReply;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -80,7 +81,7 @@ public final class AbandonedBlocks implements AutoCloseable {
         // Before the question: whoever begins a change after the answer asks for the block anew.
         Optional<Long> request = preparation.latest(namespace);
         BsonDocument reply = config.call(new IsChangingRequest(namespace).toBson(), Deadline.in(clock, CALL_MILLIS));
-        if (reply.getBoolean("changing").getValue()) {
+        if (IsChangingReply.parse(reply).changing()) {
             return;
         }
         LogEvent.log(

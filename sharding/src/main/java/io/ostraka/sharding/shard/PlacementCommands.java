@@ -32,6 +32,9 @@ import io.ostraka.sharding.protocol.IndexRequests.CheckKeyIndexRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.CleanUpRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.DropLeftRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.JoinRequest;
+import io.ostraka.sharding.protocol.Replies.JoinReply;
+import io.ostraka.sharding.protocol.ShardingOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -170,29 +173,29 @@ public final class PlacementCommands {
         if (!request.onlyAsk().orElse(false) && !mine.equals(Optional.of(identity))) {
             identities.put(identity, operation);
         }
-        BsonArray databases = new BsonArray();
+        List<String> databases = new ArrayList<>();
         for (String name : member.views().catalog().databases()) {
             if (!List.of("admin", "config", "local").contains(name)) {
-                databases.add(new BsonString(name));
+                databases.add(name);
             }
         }
-        return new BsonDocument("databases", databases);
+        return new JoinReply(databases).toBson();
     }
 
     private BsonDocument prepare(PrepareCollectionRequest request, Operation operation) {
         SupportingIndex index = new SupportingIndex(
                 request.namespace(),
                 request.key(),
-                request.unique(),
-                request.implicitlyCreateIndex(),
-                request.enforceUniquenessCheck());
-        if (!request.unsplittable()) {
+                request.has(ShardingOption.UNIQUE),
+                request.has(ShardingOption.IMPLICITLY_CREATE_INDEX),
+                request.has(ShardingOption.ENFORCE_UNIQUENESS_CHECK));
+        if (!request.has(ShardingOption.UNSPLITTABLE)) {
             member.views()
                     .catalog()
                     .find(request.namespace())
-                    .ifPresent(entry -> index.checkCollation(entry, request.simpleCollation()));
+                    .ifPresent(entry -> index.checkCollation(entry, request.has(ShardingOption.SIMPLE_COLLATION)));
         }
-        return preparation.prepare(index, request.unsplittable(), operation);
+        return preparation.prepare(index, request.has(ShardingOption.UNSPLITTABLE), operation);
     }
 
     /** Whether the collection has what another key needs. Only what a client could not make is made: the index of defaults. */

@@ -15,6 +15,8 @@ import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.protocol.ChunkRequests.ChunkSizesRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.SplitPointsRequest;
+import io.ostraka.sharding.protocol.Replies.SplitPointsReply;
+import java.util.ArrayList;
 import java.util.List;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -68,16 +70,16 @@ public final class SplitCommand {
                 .handle((request, operation) -> {
                     ShardKey key = key(member, request.namespace());
                     KeyRange range = new KeyRange(key.encodeBound(request.min()), key.encodeBound(request.max()));
-                    BsonArray points = new BsonArray();
+                    List<BsonDocument> points = new ArrayList<>();
                     if (request.bytes() > 0) {
                         try (View view = member.view()) {
                             CollectionEntry entry = view.catalog().get(request.namespace());
                             points.addAll(part(view, entry, key, range, request, operation));
                         }
-                        return new BsonDocument("points", points);
+                        return new SplitPointsReply(points).toBson();
                     }
                     splitter.median(request.namespace(), key, range, operation).ifPresent(points::add);
-                    return new BsonDocument("points", points);
+                    return new SplitPointsReply(points).toBson();
                 });
     }
 

@@ -21,8 +21,10 @@ import io.ostraka.sharding.catalog.CollectionChanges;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.protocol.ShardingOption;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -127,18 +129,16 @@ class KilledLeaderTest {
         return new ShardCollection(new ShardCollection.Request(
                 namespace,
                 KEY,
-                false,
-                true,
-                true,
-                true,
+                Set.of(
+                        ShardingOption.IMPLICITLY_CREATE_INDEX,
+                        ShardingOption.ENFORCE_UNIQUENESS_CHECK,
+                        ShardingOption.SIMPLE_COLLATION),
                 List.of(A, B),
                 4,
                 List.of(),
-                false,
                 new ObjectId("650000000000000000000000"),
                 new BsonTimestamp(9, 9),
-                0,
-                false));
+                0));
     }
 
     /** Two shards, database {@code db} on a, {@code db.old} tracked on both. */

@@ -15,7 +15,7 @@ import io.ostraka.node.member.Member;
 import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.view.View;
 import io.ostraka.query.execute.Source;
-import io.ostraka.query.index.KeyRange;
+import io.ostraka.query.index.IndexKeyRange;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ import org.bson.BsonValue;
  * Documents are hashed in {@code _id} order, or insertion order if capped.
  */
 public final class DbHashCommand extends DeclaredCommand<DbHashCommand.Request> {
-    private static final KeyRange EVERY_KEY = new KeyRange(
+    private static final IndexKeyRange EVERY_KEY = new IndexKeyRange(
             KeyString.builder().add(new BsonMinKey(), false).before(),
             KeyString.builder().add(new BsonMaxKey(), false).after());
 

@@ -9,24 +9,28 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.ClusterTimeRequests.AdvanceTimeRequest;
+import io.ostraka.command.request.ClusterTimeRequests.RetainSnapshotRequest;
 import io.ostraka.command.spec.ReplicationSpecs;
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
+import io.ostraka.node.set.MemberRequests.JoinSetRequest;
+import io.ostraka.node.set.MemberRequests.MemberStatusRequest;
+import io.ostraka.node.set.MemberRequests.NoopRequest;
+import io.ostraka.node.set.MemberRequests.PromiseRequest;
+import io.ostraka.node.set.MemberRequests.RaftRequest;
 import io.ostraka.node.set.RaftMembers;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetConfig;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.UUID;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
-import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 
 /**
@@ -58,10 +62,6 @@ public final class ReplicaSetCommands {
     private record Reconfig(SetConfig config, boolean force) {}
 
     private record StepDown(long seconds, long catchUpSeconds, boolean force) {}
-
-    private record Join(String set, UUID incarnation, UUID leader, Optional<RawDocument> members) {}
-
-    private record Promise(UUID maker, boolean give) {}
 
     private final Member member;
     private final ReplicaSet set;
@@ -104,23 +104,25 @@ public final class ReplicaSetCommands {
                         .withParser(_ -> 1)
                         .handle((_, _) -> new BsonDocument("rbid", new BsonInt32(MemberSections.ROLLBACKS))),
                 ReplicationSpecs.IS_SELF.withParser(_ -> 1).handle((_, _) -> self()),
-                CommandSpec.internal("_ostrakaRaft", CommandRequirements.Kind.CONTROL, ReplicaSetCommands::body)
+                CommandSpec.internal(RaftRequest.NAME, CommandRequirements.Kind.CONTROL, RaftRequest::parse)
                         .handle(this::raft),
-                CommandSpec.internal("_ostrakaJoin", CommandRequirements.Kind.CONTROL, ReplicaSetCommands::join)
+                CommandSpec.internal(JoinSetRequest.NAME, CommandRequirements.Kind.CONTROL, JoinSetRequest::parse)
                         .handle(this::join),
-                CommandSpec.internal("_ostrakaPromise", CommandRequirements.Kind.CONTROL, ReplicaSetCommands::promise)
+                CommandSpec.internal(PromiseRequest.NAME, CommandRequirements.Kind.CONTROL, PromiseRequest::parse)
                         .handle(this::promise),
-                CommandSpec.internal("_ostrakaNoop", CommandRequirements.Kind.CONTROL, _ -> 1)
+                CommandSpec.internal(NoopRequest.NAME, CommandRequirements.Kind.CONTROL, NoopRequest::parse)
                         .handle((_, operation) -> noop(operation)),
-                CommandSpec.internal("_ostrakaKeep", CommandRequirements.Kind.CONTROL, ReplicaSetCommands::time)
+                CommandSpec.internal(
+                                RetainSnapshotRequest.NAME,
+                                CommandRequirements.Kind.CONTROL,
+                                RetainSnapshotRequest::parse)
                         .handle(this::keep),
-                CommandSpec.internal("_ostrakaReach", CommandRequirements.Kind.CONTROL, ReplicaSetCommands::time)
+                CommandSpec.internal(
+                                AdvanceTimeRequest.NAME, CommandRequirements.Kind.CONTROL, AdvanceTimeRequest::parse)
                         .handle(this::reach),
                 CommandSpec.internal(
-                                "_ostrakaMember",
-                                CommandRequirements.Kind.CONTROL,
-                                fields -> fields.string("expected").map(UUID::fromString))
-                        .handle((expected, _) -> set.about(expected)));
+                                MemberStatusRequest.NAME, CommandRequirements.Kind.CONTROL, MemberStatusRequest::parse)
+                        .handle((request, _) -> set.about(request.expected())));
     }
 
     private Optional<SetConfig> initiate(Fields fields) {
@@ -254,27 +256,20 @@ public final class ReplicaSetCommands {
         return new BsonDocument("id", new BsonString(member.stamp().memberId().toString()));
     }
 
-    private static byte[] body(Fields fields) {
-        return fields.requiredValue("body") instanceof BsonBinary body ? body.getData() : new byte[0];
-    }
-
-    private BsonDocument raft(byte[] request, Operation operation) {
+    private BsonDocument raft(RaftRequest message, Operation operation) {
+        byte[] request = message.body().getData();
         return new BsonDocument("ok", new BsonInt32(1)).append("body", new BsonBinary(set.answer(request)));
     }
 
-    private static BsonTimestamp time(Fields fields) {
-        return fields.own().asTimestamp();
-    }
-
     /** Retains a snapshot for a router's snapshot read. */
-    private BsonDocument keep(BsonTimestamp time, Operation operation) {
-        reading.at(time, operation).close();
+    private BsonDocument keep(RetainSnapshotRequest request, Operation operation) {
+        reading.at(request.time(), operation).close();
         return new BsonDocument();
     }
 
     /** Advances to a time, so that a router's change stream knows that no earlier event will follow. */
-    private BsonDocument reach(BsonTimestamp time, Operation operation) {
-        reading.reach(time, "_ostrakaReach", operation);
+    private BsonDocument reach(AdvanceTimeRequest request, Operation operation) {
+        reading.reach(request.time(), AdvanceTimeRequest.NAME, operation);
         return new BsonDocument();
     }
 
@@ -283,32 +278,20 @@ public final class ReplicaSetCommands {
         return new BsonDocument();
     }
 
-    private static Join join(Fields fields) {
-        return new Join(
-                fields.ownString(),
-                UUID.fromString(fields.requiredString("incarnation")),
-                UUID.fromString(fields.requiredString("leader")),
-                fields.document("members"));
-    }
-
-    private BsonDocument join(Join request, Operation operation) {
+    private BsonDocument join(JoinSetRequest request, Operation operation) {
         set.changes()
                 .join(
                         request.set(),
                         request.incarnation(),
                         request.leader(),
-                        request.members().map(members -> RaftMembers.of(members.toBson())),
+                        request.members().map(RaftMembers::of),
                         operation);
         return new BsonDocument();
     }
 
-    private static Promise promise(Fields fields) {
-        return new Promise(UUID.fromString(fields.ownString()), fields.bool("give", true));
-    }
-
-    private BsonDocument promise(Promise request, Operation operation) {
+    private BsonDocument promise(PromiseRequest request, Operation operation) {
         operation.checkAlive();
-        set.changes().promise(request.maker(), request.give());
+        set.changes().promise(request.initiator(), request.give());
         return new BsonDocument();
     }
 }

@@ -21,11 +21,11 @@ import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.protocol.ChunkRequests.SplitPointsRequest;
+import io.ostraka.sharding.protocol.Replies.SplitPointsReply;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonValue;
@@ -227,8 +227,9 @@ public final class ChunkCommands {
         ChunkRow row = chunk(request.namespace, request.target, BAD_VALUE);
         BsonDocument asked = SplitPointsRequest.median(request.namespace, row.min(), row.max())
                 .toBson();
-        BsonArray points =
-                services.shards().call(row.shard(), asked, operation.deadline()).getArray("points");
+        List<BsonDocument> points = SplitPointsReply.parse(
+                        services.shards().call(row.shard(), asked, operation.deadline()))
+                .points();
         if (points.isEmpty()) {
             throw CANNOT_SPLIT.because(
                     "the chunk from %s to %s of '%s' cannot be split: it holds fewer than two key values",
@@ -298,9 +299,10 @@ public final class ChunkCommands {
                         .collection(namespace)
                         .orElseThrow(() -> NAMESPACE_NOT_SHARDED.because("Collection '%s' is not sharded", namespace)));
         BsonDocument asked = new SplitPointsRequest(namespace, min, max, bytes, fromTop).toBson();
-        return services.shards().call(row.shard(), asked, operation.deadline()).getArray("points").stream()
-                .findFirst()
-                .map(BsonValue::asDocument);
+        return SplitPointsReply.parse(services.shards().call(row.shard(), asked, operation.deadline()))
+                .points()
+                .stream()
+                .findFirst();
     }
 
     private BsonDocument moveRange(RangeRequest request, Operation operation) {

@@ -11,12 +11,12 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.CollectionRow;
-import io.ostraka.sharding.config.collections.ShardCollectionCommand.Option;
 import io.ostraka.sharding.config.resharding.ReshardChunks;
 import io.ostraka.sharding.config.resharding.ReshardCommands;
 import io.ostraka.sharding.config.resharding.ReshardingOperations;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.protocol.ShardingOption;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonDocument;
@@ -76,9 +76,9 @@ public final class SetShardKeyCommand extends DeclaredCommand<SetShardKeyCommand
                             request.key.get(),
                             0,
                             Set.of(
-                                    Option.SIMPLE_COLLATION,
-                                    Option.IMPLICITLY_CREATE_INDEX,
-                                    Option.ENFORCE_UNIQUENESS_CHECK),
+                                    ShardingOption.SIMPLE_COLLATION,
+                                    ShardingOption.IMPLICITLY_CREATE_INDEX,
+                                    ShardingOption.ENFORCE_UNIQUENESS_CHECK),
                             Optional.empty()),
                     operation);
         }

@@ -30,6 +30,7 @@ import io.ostraka.sharding.ddl.InitialChunks;
 import io.ostraka.sharding.ddl.ShardCollection;
 import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
 import io.ostraka.sharding.protocol.IndexRequests.CheckKeyIndexRequest;
+import io.ostraka.sharding.protocol.ShardingOption;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -58,29 +59,20 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
     /** How often it begins again because the tracked collection it began with is gone. */
     private static final int BEGINNINGS = 20;
 
-    /** The boolean options of the command. */
-    enum Option {
-        UNIQUE,
-        SIMPLE_COLLATION,
-        IMPLICITLY_CREATE_INDEX,
-        ENFORCE_UNIQUENESS_CHECK,
-        PRESPLIT_HASHED_ZONES
-    }
-
     record Request(
             Namespace namespace,
             ShardKey key,
             long numInitialChunks,
-            Set<Option> options,
+            Set<ShardingOption> options,
             Optional<BsonDocument> timeseries) {
-        boolean has(Option option) {
+        boolean has(ShardingOption option) {
             return options.contains(option);
         }
 
         Request {
             options = Set.copyOf(options);
-            boolean unique = options.contains(Option.UNIQUE);
-            if (options.contains(Option.PRESPLIT_HASHED_ZONES) && !key.hasHashed()) {
+            boolean unique = options.contains(ShardingOption.UNIQUE);
+            if (options.contains(ShardingOption.PRESPLIT_HASHED_ZONES) && !key.hasHashed()) {
                 throw INVALID_OPTIONS.because(
                         "presplitHashedZones requires a shard key with a hashed field. Ranged keys are pre-split "
                                 + "by zone automatically.");
@@ -132,21 +124,21 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
         CollectionUuid.parse(fields);
         Namespace namespace = Namespace.parse(fields.ownString());
         ShardKey key = ShardKey.parse(fields.requiredDocument("key"));
-        Set<Option> options = EnumSet.noneOf(Option.class);
+        Set<ShardingOption> options = EnumSet.noneOf(ShardingOption.class);
         if (fields.bool("unique", false)) {
-            options.add(Option.UNIQUE);
+            options.add(ShardingOption.UNIQUE);
         }
         if (collation.isPresent()) {
-            options.add(Option.SIMPLE_COLLATION);
+            options.add(ShardingOption.SIMPLE_COLLATION);
         }
         if (fields.bool("implicitlyCreateIndex", true)) {
-            options.add(Option.IMPLICITLY_CREATE_INDEX);
+            options.add(ShardingOption.IMPLICITLY_CREATE_INDEX);
         }
         if (fields.bool("enforceUniquenessCheck", true)) {
-            options.add(Option.ENFORCE_UNIQUENESS_CHECK);
+            options.add(ShardingOption.ENFORCE_UNIQUENESS_CHECK);
         }
         if (fields.bool("presplitHashedZones", false)) {
-            options.add(Option.PRESPLIT_HASHED_ZONES);
+            options.add(ShardingOption.PRESPLIT_HASHED_ZONES);
         }
         return new Request(
                 namespace,
@@ -213,18 +205,13 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
         ShardCollection coordinator = new ShardCollection(new ShardCollection.Request(
                 request.namespace,
                 HashSelection.inPlace(services, request.namespace, request.key, database.primary(), operation),
-                request.has(Option.UNIQUE),
-                request.has(Option.IMPLICITLY_CREATE_INDEX),
-                request.has(Option.ENFORCE_UNIQUENESS_CHECK),
-                request.has(Option.SIMPLE_COLLATION),
+                request.options,
                 shards,
                 chunks(request, shards.size()),
                 homes(request),
-                request.has(Option.PRESPLIT_HASHED_ZONES),
                 services.ids().objectId(),
                 services.store().tick(),
-                services.clock().wallMillis(),
-                false));
+                services.clock().wallMillis()));
         services.log(
                 "shardCollection.start",
                 request.namespace.toString(),
@@ -253,8 +240,8 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
         if (existing.isEmpty()) {
             return Optional.empty();
         }
-        boolean same =
-                existing.get().key().equals(request.key) && existing.get().unique() == request.has(Option.UNIQUE);
+        boolean same = existing.get().key().equals(request.key)
+                && existing.get().unique() == request.has(ShardingOption.UNIQUE);
         if (!same) {
             throw ALREADY_INITIALIZED.because(
                     "Collection '%s' is already sharded, with key %s%s",
@@ -280,8 +267,8 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                         new CheckKeyIndexRequest(
                                         request.namespace,
                                         key,
-                                        request.has(Option.UNIQUE),
-                                        request.has(Option.ENFORCE_UNIQUENESS_CHECK))
+                                        request.has(ShardingOption.UNIQUE),
+                                        request.has(ShardingOption.ENFORCE_UNIQUENESS_CHECK))
                                 .toBson(),
                         operation.deadline());
         services.driver().settleMoves(request.namespace);
@@ -289,7 +276,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 .makeWhole(
                         request.namespace,
                         row.uuid(),
-                        new CollectionRow.Form(key, request.has(Option.UNIQUE), false),
+                        new CollectionRow.Form(key, request.has(ShardingOption.UNIQUE), false),
                         new Generation(
                                 services.ids().objectId(), services.store().tick()),
                         owner);
@@ -304,7 +291,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
     /** Where the zones that were made before want their ranges. */
     private List<Distribution.Home> homes(Request request) {
         List<BsonDocument> rows = zones.rows(request.namespace);
-        if (request.has(Option.PRESPLIT_HASHED_ZONES) && rows.isEmpty()) {
+        if (request.has(ShardingOption.PRESPLIT_HASHED_ZONES) && rows.isEmpty()) {
             throw INVALID_OPTIONS.because(
                     "presplitHashedZones requires zones, but '%s' has none. Define them with sh.updateZoneKeyRange first.",
                     request.namespace);
@@ -321,7 +308,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                             + "sh.removeRangeFromZone, or shard by its fields.",
                     request.namespace, request.key, ofOtherKey.getMessage());
         }
-        if (request.has(Option.PRESPLIT_HASHED_ZONES) && !request.key.isHashed(0)) {
+        if (request.has(ShardingOption.PRESPLIT_HASHED_ZONES) && !request.key.isHashed(0)) {
             homes.forEach(home -> checkPresplit(request.key, home));
         }
         return homes;

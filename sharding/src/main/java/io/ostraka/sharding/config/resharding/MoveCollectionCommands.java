@@ -24,6 +24,7 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.ShardCollection;
 import io.ostraka.sharding.ddl.UntrackCollection;
 import io.ostraka.sharding.protocol.DdlRequests.UntrackedRequest;
+import io.ostraka.sharding.protocol.ShardingOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -178,18 +179,13 @@ public final class MoveCollectionCommands {
         ShardCollection coordinator = new ShardCollection(new ShardCollection.Request(
                 namespace,
                 ID,
-                false,
-                false,
-                false,
-                true,
+                Set.of(ShardingOption.SIMPLE_COLLATION, ShardingOption.UNSPLITTABLE),
                 List.of(shard),
                 1,
                 List.of(),
-                false,
                 services.ids().objectId(),
                 services.store().tick(),
-                services.clock().wallMillis(),
-                true));
+                services.clock().wallMillis()));
         BsonDocument unused = services.driver().run(coordinator, operation.deadline());
     }
 

@@ -18,6 +18,7 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.Distribution;
 import io.ostraka.sharding.ddl.InitialChunks;
+import io.ostraka.sharding.protocol.Replies.ReshardSampleReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardSampleRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -232,10 +233,8 @@ public final class ReshardChunks {
                             shard,
                             new ReshardSampleRequest(row.namespace(), wanted.key, count).toBson(),
                             operation.deadline().atMost(SAMPLE_MILLIS));
-            List<BsonDocument> keys =
-                    reply.getArray("keys").stream().map(BsonValue::asDocument).toList();
-            samples.add(
-                    new Distribution.Sample(keys, reply.getInt64("documents").getValue()));
+            ReshardSampleReply sample = ReshardSampleReply.parse(reply);
+            samples.add(new Distribution.Sample(sample.keys(), sample.documents()));
         }
         return samples;
     }

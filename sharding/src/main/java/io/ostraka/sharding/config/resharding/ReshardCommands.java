@@ -16,10 +16,10 @@ import io.ostraka.sharding.catalog.ReshardPlan.Purpose;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.HashSelection;
+import io.ostraka.sharding.protocol.Replies.ReshardingIsOpenReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardingIsOpenRequest;
 import java.util.List;
 import java.util.Optional;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
@@ -88,9 +88,8 @@ public final class ReshardCommands {
                                 ReshardingIsOpenRequest.NAME,
                                 CommandRequirements.Kind.READ,
                                 ReshardingIsOpenRequest::parse)
-                        .handle((request, _) -> new BsonDocument(
-                                "open",
-                                BsonBoolean.valueOf(services.reshardings().isOpen(request.plan())))));
+                        .handle((request, _) ->
+                                new ReshardingIsOpenReply(services.reshardings().isOpen(request.plan())).toBson()));
     }
 
     private static Request request(Fields fields) {

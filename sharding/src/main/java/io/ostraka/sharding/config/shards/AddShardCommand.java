@@ -19,6 +19,7 @@ import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.protocol.MembershipRequests.JoinRequest;
+import io.ostraka.sharding.protocol.Replies.JoinReply;
 import io.ostraka.storage.Stamp;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -204,13 +205,8 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
                 .toBson();
 
         try {
-            return services
-                    .direct()
-                    .call(joining.primary, "admin", join, operation.deadline())
-                    .getArray("databases")
-                    .stream()
-                    .map(name -> name.asString().getValue())
-                    .toList();
+            return JoinReply.parse(services.direct().call(joining.primary, "admin", join, operation.deadline()))
+                    .databases();
         } catch (CommandException refused) {
             if (refused.code() == ErrorCode.COMMAND_NOT_FOUND) {
                 throw OPERATION_FAILED.because(

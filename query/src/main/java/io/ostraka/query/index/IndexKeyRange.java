@@ -3,14 +3,14 @@ package io.ostraka.query.index;
 import java.util.Arrays;
 
 /** The keys from {@code low} to {@code high}, by unsigned bytes; no key equals either end. */
-public record KeyRange(byte[] low, byte[] high) {
+public record IndexKeyRange(byte[] low, byte[] high) {
     public boolean contains(byte[] key) {
         return Arrays.compareUnsigned(low, key) <= 0 && Arrays.compareUnsigned(key, high) < 0;
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof KeyRange that && Arrays.equals(low, that.low) && Arrays.equals(high, that.high);
+        return other instanceof IndexKeyRange that && Arrays.equals(low, that.low) && Arrays.equals(high, that.high);
     }
 
     @Override

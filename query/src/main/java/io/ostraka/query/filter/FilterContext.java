@@ -9,14 +9,14 @@ import io.ostraka.query.expression.Variables;
  * @param variables that expressions may use
  * @param stored whether the filter comes from the catalog, where an earlier release may have accepted it
  */
-record Within(int depth, Variables variables, boolean stored) {
-    static final Within TOP = top(Variables.NONE);
+record FilterContext(int depth, Variables variables, boolean stored) {
+    static final FilterContext TOP = top(Variables.NONE);
 
-    static Within top(Variables variables) {
-        return new Within(0, variables, false);
+    static FilterContext top(Variables variables) {
+        return new FilterContext(0, variables, false);
     }
 
-    Within deeper() {
-        return new Within(depth + 1, variables, stored);
+    FilterContext deeper() {
+        return new FilterContext(depth + 1, variables, stored);
     }
 }

@@ -44,10 +44,10 @@ import org.bson.BsonDocument;
  * { setAllowMigrations: "db.coll", allowMigrations: bool }           →  { }
  * </pre>
  */
-public final class CollectionCommands {
+public final class CollectionDdlCommands {
     private final ConfigServices services;
 
-    public CollectionCommands(ConfigServices services) {
+    public CollectionDdlCommands(ConfigServices services) {
         this.services = services;
     }
 

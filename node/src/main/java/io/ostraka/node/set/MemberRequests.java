@@ -1,0 +1,100 @@
+package io.ostraka.node.set;
+
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.wire.message.ClusterProtocol;
+import java.util.Optional;
+import java.util.UUID;
+import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+
+/** The internal commands that members of a replica set send to each other. */
+@NullMarked
+public final class MemberRequests {
+    private MemberRequests() {}
+
+    /** Carries one Raft message. */
+    public record RaftRequest(BsonBinary body) {
+        public static final String NAME = ClusterProtocol.RAFT;
+
+        public static RaftRequest parse(Fields fields) {
+            return new RaftRequest(
+                    fields.requiredValue("body") instanceof BsonBinary body ? body : new BsonBinary(new byte[0]));
+        }
+
+        public RawDocument toRaw() {
+            return new RawBuilder(body.getData().length + 64)
+                    .put(NAME, 1)
+                    .put("body", body)
+                    .build();
+        }
+    }
+
+    /** Makes a member wait until the primary adds it to the Raft group. */
+    public record JoinSetRequest(String set, UUID incarnation, UUID leader, Optional<BsonDocument> members) {
+        public static final String NAME = "_ostrakaJoin";
+
+        public static JoinSetRequest parse(Fields fields) {
+            return new JoinSetRequest(
+                    fields.ownString(),
+                    UUID.fromString(fields.requiredString("incarnation")),
+                    UUID.fromString(fields.requiredString("leader")),
+                    fields.document("members").map(RawDocument::toBson));
+        }
+
+        public BsonDocument toBson() {
+            BsonDocument command = new BsonDocument(NAME, new BsonString(set))
+                    .append("incarnation", new BsonString(incarnation.toString()))
+                    .append("leader", new BsonString(leader.toString()));
+            members.ifPresent(value -> command.append("members", value));
+            return command;
+        }
+    }
+
+    /** Reserves a member for the initiator of a replica set, or releases it. */
+    public record PromiseRequest(UUID initiator, boolean give) {
+        public static final String NAME = "_ostrakaPromise";
+
+        public static PromiseRequest parse(Fields fields) {
+            return new PromiseRequest(UUID.fromString(fields.ownString()), fields.bool("give", true));
+        }
+
+        public BsonDocument toBson() {
+            return new BsonDocument(NAME, new BsonString(initiator.toString()))
+                    .append("give", BsonBoolean.valueOf(give));
+        }
+    }
+
+    /** Makes the primary write a no-op oplog entry. */
+    public record NoopRequest() {
+        public static final String NAME = "_ostrakaNoop";
+
+        public static NoopRequest parse(Fields fields) {
+            return new NoopRequest();
+        }
+
+        public BsonDocument toBson() {
+            return new BsonDocument(NAME, new BsonInt32(1));
+        }
+    }
+
+    /** Requests a member's identity and state. {@code expected} is the member that the sender expects there. */
+    public record MemberStatusRequest(Optional<UUID> expected) {
+        public static final String NAME = "_ostrakaMember";
+
+        public static MemberStatusRequest parse(Fields fields) {
+            return new MemberStatusRequest(fields.string("expected").map(UUID::fromString));
+        }
+
+        public BsonDocument toBson() {
+            BsonDocument command = new BsonDocument(NAME, new BsonInt32(1));
+            expected.ifPresent(id -> command.append("expected", new BsonString(id.toString())));
+            return command;
+        }
+    }
+}

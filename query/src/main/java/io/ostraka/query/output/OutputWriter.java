@@ -1,0 +1,165 @@
+package io.ostraka.query.output;
+
+import static io.ostraka.core.error.ErrorCode.MERGE_NO_UNIQUE_INDEX;
+import static io.ostraka.core.error.ErrorCode.MERGE_STAGE_NO_MATCHING_DOCUMENT;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Ids;
+import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.RunContext;
+import io.ostraka.query.stage.Stage;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** Runs one {@code $out} or {@code $merge}. {@code $out} is atomic; a failed {@code $merge} keeps its earlier writes. */
+@NullMarked
+public final class OutputWriter {
+    private static final int BATCH_DOCUMENTS = 1_000;
+    private static final long BATCH_BYTES = 4 << 20;
+    private static final List<FieldPath> ID = List.of(FieldPath.of("_id"));
+
+    private final OutputDestination destination;
+    private final Ids ids;
+    private final boolean bypassValidation;
+    private final Operation operation;
+
+    public OutputWriter(OutputDestination destination, Ids ids, boolean bypassValidation, Operation operation) {
+        this.destination = destination;
+        this.ids = ids;
+        this.bypassValidation = bypassValidation;
+        this.operation = operation;
+    }
+
+    /** Writes all documents. {@code database} is the target's default database. */
+    public void write(Stage stage, String database, DocumentStream documents, RunContext context) {
+        switch (stage) {
+            case Stage.Out out -> out(out, new Namespace(out.database().orElse(database), out.collection()), documents);
+            case Stage.Merge merge ->
+                merge(merge, new Namespace(merge.database().orElse(database), merge.collection()), documents, context);
+            default -> throw new IllegalArgumentException("the stage does not write");
+        }
+    }
+
+    private void out(Stage.Out out, Namespace target, DocumentStream documents) {
+        MergeStatements.checkTarget(out, target.database());
+        Namespace temporary = OutCollection.beside(target, ids.uuid());
+        create(temporary, target, out.timeseries());
+        try {
+            forEachBatch(documents, batch -> insert(temporary, batch));
+            destination.replace(temporary, target, operation);
+        } catch (RuntimeException failed) {
+            try {
+                destination.discard(temporary);
+            } catch (CommandException e) {
+                failed.addSuppressed(e);
+            }
+            throw failed;
+        }
+    }
+
+    /** Creates the temporary collection with the target's options, or the stage's if there is no target. */
+    private void create(Namespace temporary, Namespace target, Optional<BsonDocument> timeseries) {
+        if (timeseries.isPresent()) {
+            Optional<BsonDocument> options = destination.options(target, operation);
+            if (options.isEmpty()) {
+                destination.create(command("create", temporary, OutCollection.ofSeries(temporary, timeseries.get())));
+                return;
+            }
+            OutCollection.checkSeries(target, options.get(), timeseries.get());
+        }
+        destination.createLike(temporary, target, operation);
+    }
+
+    private void merge(Stage.Merge merge, Namespace target, DocumentStream documents, RunContext context) {
+        MergeStatements.checkTarget(merge, target.database());
+        MergeStatements statements = new MergeStatements(merge, onFields(merge, target), context, ids::objectId);
+        forEachBatch(documents, batch -> {
+            List<RawDocument> checked = batch.stream().map(statements::document).toList();
+            if (statements.inserts()) {
+                insert(target, checked);
+            } else {
+                update(merge, statements, target, checked);
+            }
+        });
+    }
+
+    /** Returns the {@code on} fields. The default is {@code _id} and the shard key; others need a unique index. */
+    private List<FieldPath> onFields(Stage.Merge merge, Namespace target) {
+        if (merge.on().isEmpty()) {
+            return Stream.concat(ID.stream(), destination.shardKey(target, operation).stream())
+                    .distinct()
+                    .toList();
+        }
+        if (!merge.on().equals(ID) && !destination.hasUniqueIndex(target, Set.copyOf(merge.on()), operation)) {
+            throw MERGE_NO_UNIQUE_INDEX.because(
+                    "Cannot find index to verify that join fields will be unique: %s needs a unique index on exactly %s",
+                    target, merge.on());
+        }
+        return merge.on();
+    }
+
+    private static void forEachBatch(DocumentStream documents, Consumer<List<RawDocument>> writer) {
+        List<RawDocument> batch = documents.batch(BATCH_DOCUMENTS, BATCH_BYTES);
+        while (!batch.isEmpty()) {
+            writer.accept(batch);
+            batch = documents.batch(BATCH_DOCUMENTS, BATCH_BYTES);
+        }
+    }
+
+    private void insert(Namespace target, List<RawDocument> documents) {
+        RawDocument body = body("insert", target).build();
+        check(destination.insert(target, documents, command("insert", target, body)));
+    }
+
+    private void update(Stage.Merge merge, MergeStatements statements, Namespace target, List<RawDocument> documents) {
+        RawDocument body = body("update", target)
+                .put("let", RawDocument.of(merge.outer().toLet()))
+                .build();
+        List<RawDocument> updates =
+                documents.stream().map(statements::statement).toList();
+        RawDocument reply = destination.update(target, updates, command("update", target, body));
+        check(reply);
+        if (statements.mustMatch() && reply.get("n").asNumber().longValue() < documents.size()) {
+            throw MERGE_STAGE_NO_MATCHING_DOCUMENT.because(
+                    "$merge could not find a matching document in the target collection for at least one document in"
+                            + " the source collection");
+        }
+    }
+
+    private Operation command(String name, Namespace target, RawDocument body) {
+        return operation.part(name, body, operation.options().ofWrite(target.database()));
+    }
+
+    private RawBuilder body(String command, Namespace target) {
+        return new RawBuilder()
+                .put(command, target.collection())
+
+                // Updates may depend on each other; an insert that fails does not stop the rest of its batch.
+                .put("ordered", command.equals("update"))
+                .put("bypassDocumentValidation", bypassValidation);
+    }
+
+    /** Ends the pipeline with the first error of a write. */
+    private static void check(RawDocument reply) {
+        RawCursor errors = reply.find("writeErrors");
+        if (errors != null) {
+            RawCursor first = errors.document().cursor();
+            if (first.next()) {
+                BsonDocument error = first.document().toBson();
+                error.remove("index");
+                throw CommandException.fromReply(error);
+            }
+        }
+    }
+}
