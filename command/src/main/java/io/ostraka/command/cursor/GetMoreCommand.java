@@ -2,6 +2,7 @@ package io.ostraka.command.cursor;
 
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -40,8 +41,8 @@ public final class GetMoreCommand extends DeclaredCommand<GetMoreCommand.Request
         if (batchSize.isPresent() && batchSize.getAsInt() == 0) {
             batchSize = OptionalInt.empty();
         }
-        fields.raw("term");
-        fields.raw("lastKnownCommittedOpTime");
+        IgnoredOptions.accept(fields, "term");
+        IgnoredOptions.accept(fields, "lastKnownCommittedOpTime");
         return new Request(id.asInt64().getValue(), fields.database() + "." + collection, batchSize);
     }
 

@@ -7,6 +7,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_PIPELINE_OPERATOR;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -55,9 +56,9 @@ public record AggregateRequest(
                     "The 'cursor' option is required, except for aggregate with the explain argument");
         }
 
-        fields.raw("isMapReduceCommand");
+        IgnoredOptions.accept(fields, "isMapReduceCommand");
         fields.raw("querySettings");
-        fields.raw("includeQueryStatsMetrics");
+        IgnoredOptions.accept(fields, "includeQueryStatsMetrics");
         List<RawDocument> pipeline = fields.requiredDocuments("pipeline");
         PipelineTarget.check(pipeline, fields.database(), collection);
         return new AggregateRequest(

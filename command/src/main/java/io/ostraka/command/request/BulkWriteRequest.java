@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.UNAUTHORIZED;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -125,9 +126,9 @@ public record BulkWriteRequest(
             Namespace namespace = Namespace.parse(named.requiredString("ns"));
             CollectionUuid.parse(named).ifPresent(uuid -> uuids.put(namespace, uuid));
             QueryableEncryption.refuse(named, "encryptionInformation");
-            named.raw("shardVersion");
-            named.raw("databaseVersion");
-            named.raw("isTimeseriesNamespace");
+            IgnoredOptions.accept(named, "shardVersion");
+            IgnoredOptions.accept(named, "databaseVersion");
+            IgnoredOptions.accept(named, "isTimeseriesNamespace");
             named.refuseUnknown();
             if (namespaces.contains(namespace)) {
                 throw BAD_VALUE.because("BulkWrite nsInfo has duplicate entry of namespace %s", namespace);

@@ -3,6 +3,7 @@ package io.ostraka.command.request;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.core.error.ErrorCode;
 
 /**
@@ -19,7 +20,7 @@ public record CappedRequest(String database, String collection, String to, long 
 
     /** {@code { cloneCollectionAsCapped: name, toCollection: other, size: bytes }}. */
     public static CappedRequest parseClone(Fields fields) {
-        fields.bool("temp", false);
+        IgnoredOptions.acceptBoolean(fields, "temp");
         String to = fields.requiredString("toCollection");
         if (to.isEmpty() || to.equals(fields.collection())) {
             throw ErrorCode.NAMESPACE_EXISTS.because(

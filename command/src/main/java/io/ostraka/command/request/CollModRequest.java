@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.IDL_FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import java.util.List;
@@ -89,7 +90,8 @@ public record CollModRequest(
     }
 
     public static CollModRequest parse(Fields fields) {
-        fields.raw("timeseriesBucketsMayHaveMixedSchemaData"); // Measurements are not stored in buckets.
+        IgnoredOptions.accept(
+                fields, "timeseriesBucketsMayHaveMixedSchemaData"); // Measurements are not stored in buckets.
         CollectionUuid.parse(fields);
         CollModRequest request = new CollModRequest(
                 fields.database(),

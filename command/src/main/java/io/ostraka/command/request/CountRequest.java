@@ -1,6 +1,7 @@
 package io.ostraka.command.request;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.core.bson.RawDocument;
 import java.util.Optional;
 import org.bson.BsonValue;
@@ -20,7 +21,7 @@ public record CountRequest(
         Optional<RawDocument> collation) {
     public static CountRequest parse(Fields fields) {
         long limit = fields.wholeNumber("limit", 0);
-        fields.raw("fields"); // some drivers still send it; without effect
+        IgnoredOptions.accept(fields, "fields"); // some drivers still send it; without effect
         return new CountRequest(
                 fields.database(),
                 fields.collection(),

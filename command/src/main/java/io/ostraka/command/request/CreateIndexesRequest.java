@@ -3,6 +3,7 @@ package io.ostraka.command.request;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.core.bson.RawDocument;
 import java.util.List;
 
@@ -23,8 +24,8 @@ public record CreateIndexesRequest(
 
     public static CreateIndexesRequest parse(Fields fields) {
         CollectionUuid.parse(fields);
-        fields.raw("commitQuorum"); // an index is ready on all members in the same log entry
-        fields.raw("v");
+        IgnoredOptions.accept(fields, "commitQuorum"); // an index is ready on all members in the same log entry
+        IgnoredOptions.accept(fields, "v");
         return new CreateIndexesRequest(
                 fields.database(),
                 fields.collection(),

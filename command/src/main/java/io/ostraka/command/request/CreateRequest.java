@@ -1,6 +1,7 @@
 package io.ostraka.command.request;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import java.util.List;
@@ -51,11 +52,11 @@ public record CreateRequest(
             "changeStreamPreAndPostImages");
 
     public static CreateRequest parse(Fields fields) {
-        fields.raw("autoIndexId");
+        IgnoredOptions.accept(fields, "autoIndexId");
         fields.document("idIndex").ifPresent(CreateRequest::checkIdIndex);
-        fields.raw("flags");
+        IgnoredOptions.accept(fields, "flags");
         QueryableEncryption.refuse(fields, "encryptedFields");
-        fields.raw("temp");
+        IgnoredOptions.accept(fields, "temp");
         io.ostraka.core.bson.RawBuilder options = new io.ostraka.core.bson.RawBuilder();
         for (String name : STORED) {
             var value = fields.raw(name);

@@ -3,6 +3,7 @@ package io.ostraka.command.request;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.WriteScope;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ public record DeleteRequest(
             Optional<WriteScope> within)
             implements FilteredStatement {
         static Statement parse(Fields fields, RawDocument raw) {
-            fields.raw("sampleId");
+            IgnoredOptions.accept(fields, "sampleId");
             fields.requiredValue("limit");
             long limit = fields.wholeNumber("limit", 0);
             if (limit != 0 && limit != 1) {

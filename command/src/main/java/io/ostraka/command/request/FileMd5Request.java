@@ -1,6 +1,7 @@
 package io.ostraka.command.request;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import org.bson.BsonValue;
 
 /**
@@ -12,7 +13,7 @@ import org.bson.BsonValue;
  */
 public record FileMd5Request(String database, String collection, BsonValue file) {
     public static FileMd5Request parse(Fields fields) {
-        fields.bool("partialOk", false);
+        IgnoredOptions.acceptBoolean(fields, "partialOk");
         return new FileMd5Request(fields.database(), fields.string("root").orElse("fs") + ".chunks", fields.own());
     }
 }

@@ -3,6 +3,7 @@ package io.ostraka.command.request;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.core.bson.RawDocument;
 import java.util.Optional;
 import org.bson.BsonValue;
@@ -47,8 +48,8 @@ public record FindAndModifyRequest(
     public static FindAndModifyRequest parse(Fields fields) {
 
         QueryableEncryption.refuse(fields, "encryptionInformation");
-        fields.raw("sampleId");
-        fields.raw("allowShardKeyUpdatesWithoutFullShardKeyInQuery");
+        IgnoredOptions.accept(fields, "sampleId");
+        IgnoredOptions.accept(fields, "allowShardKeyUpdatesWithoutFullShardKeyInQuery");
         Optional<RawDocument> projection = fields.document("fields");
         return new FindAndModifyRequest(
                 fields.database(),

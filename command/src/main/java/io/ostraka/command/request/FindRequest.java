@@ -3,6 +3,7 @@ package io.ostraka.command.request;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.core.bson.RawDocument;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -53,11 +54,11 @@ public record FindRequest(
 
     public static FindRequest parse(Fields fields) {
         OptionalInt ntoreturn = fields.count("ntoreturn"); // older drivers: a limit and a batch size in one
-        fields.bool("oplogReplay", false); // without effect since MongoDB 4.4
-        fields.raw("term");
+        IgnoredOptions.acceptBoolean(fields, "oplogReplay"); // without effect since MongoDB 4.4
+        IgnoredOptions.accept(fields, "term");
 
         fields.raw("querySettings");
-        fields.raw("includeQueryStatsMetrics");
+        IgnoredOptions.accept(fields, "includeQueryStatsMetrics");
         return new FindRequest(
                 fields.database(),
                 fields.checkedCollection(fields.ownString()),

@@ -1,12 +1,13 @@
 package io.ostraka.command.request;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.core.bson.RawDocument;
 
 /** {@code listDatabases}. */
 public record ListDatabasesRequest(RawDocument filter, boolean nameOnly) {
     public static ListDatabasesRequest parse(Fields fields) {
-        fields.bool("authorizedDatabases", true);
+        IgnoredOptions.acceptBoolean(fields, "authorizedDatabases");
         return new ListDatabasesRequest(
                 fields.document("filter").orElse(RawDocument.EMPTY), fields.bool("nameOnly", false));
     }

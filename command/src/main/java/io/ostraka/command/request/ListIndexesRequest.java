@@ -1,13 +1,14 @@
 package io.ostraka.command.request;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.core.error.ErrorCode;
 import java.util.OptionalInt;
 
 /** {@code listIndexes}. */
 public record ListIndexesRequest(String database, String collection, OptionalInt batchSize) {
     public static ListIndexesRequest parse(Fields fields) {
-        fields.raw("includeBuildUUIDs");
+        IgnoredOptions.accept(fields, "includeBuildUUIDs");
         if (fields.bool("includeIndexBuildInfo", false)) {
             throw ErrorCode.NOT_IMPLEMENTED.because(
                     "listIndexes does not support 'includeIndexBuildInfo'; $currentOp shows index builds");

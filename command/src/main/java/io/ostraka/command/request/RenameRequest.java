@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 
 /** The arguments of {@code renameCollection}. */
 public record RenameRequest(String from, String to, boolean dropTarget) {
@@ -20,7 +21,7 @@ public record RenameRequest(String from, String to, boolean dropTarget) {
     }
 
     public static RenameRequest parse(Fields fields) {
-        fields.raw("stayTemp");
+        IgnoredOptions.accept(fields, "stayTemp");
         CollectionUuid.parse(fields);
         return new RenameRequest(fields.ownString(), fields.requiredString("to"), fields.bool("dropTarget", false));
     }

@@ -3,6 +3,7 @@ package io.ostraka.command.request;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.WriteScope;
@@ -55,8 +56,8 @@ public record UpdateRequest(
         }
 
         static Statement parse(Fields fields, RawDocument raw) {
-            fields.raw("sampleId");
-            fields.raw("allowShardKeyUpdatesWithoutFullShardKeyInQuery");
+            IgnoredOptions.accept(fields, "sampleId");
+            IgnoredOptions.accept(fields, "allowShardKeyUpdatesWithoutFullShardKeyInQuery");
             Statement statement = new Statement(
                     raw,
                     fields.requiredDocument("q"),

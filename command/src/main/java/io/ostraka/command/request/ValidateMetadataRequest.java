@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.IDL_FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -32,7 +33,7 @@ public record ValidateMetadataRequest(Optional<String> asked, Set<String> collec
         if (!api.requiredString("version").equals("1")) {
             throw INVALID_OPTIONS.because("the only API version is \"1\"");
         }
-        api.bool("deprecationErrors", false);
+        IgnoredOptions.acceptBoolean(api, "deprecationErrors");
         boolean strict = api.bool("strict", false);
         api.refuseUnknown();
         return new ValidateMetadataRequest(

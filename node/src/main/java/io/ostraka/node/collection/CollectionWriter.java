@@ -39,10 +39,12 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
-/** Creates, drops and renames collections, and changes what the catalog says of them. Safe for many threads. */
+/** Creates, modifies, renames and drops collections. Thread-safe. */
+@NullMarked
 public final class CollectionWriter {
-    /** The field of a {@code collMod}'s row that tells what was there before. */
+    /** The field of a {@code collMod} oplog entry that holds the previous state. */
     public static final String STATE_BEFORE = "stateBeforeChange";
 
     private final WriteParts parts;
@@ -52,12 +54,12 @@ public final class CollectionWriter {
     }
 
     /**
-     * A collection to be made.
+     * A collection to create.
      *
-     * @param uuid its identity, where somebody else has chosen it
-     * @param options shown by {@code listCollections}
-     * @param indexes beside the one on {@code _id}
-     * @param ownership what this shard owns of it, for a sharded one
+     * @param uuid its UUID, if already assigned
+     * @param options reported by {@code listCollections}
+     * @param indexes its indexes other than {@code _id}
+     * @param ownership this shard's ranges, if it is sharded
      */
     public record Definition(
             Optional<UUID> uuid, BsonDocument options, List<IndexDefinition> indexes, Optional<Ownership> ownership) {
@@ -66,10 +68,10 @@ public final class CollectionWriter {
     }
 
     /**
-     * Creates a collection. One that is there already with the same options is left as it is.
+     * Creates a collection outside any transaction, unless it exists. Throws NamespaceExists if the existing options
+     * differ, or CollectionUUIDMismatch if the UUID does.
      *
-     * @return whether it was made
-     * @throws io.ostraka.core.error.CommandException 48 NamespaceExists where the options differ, 361 where the UUID does
+     * @return whether it was created
      */
     public boolean create(Namespace namespace, Definition definition, Operation operation) {
 
@@ -85,7 +87,7 @@ public final class CollectionWriter {
                 return false;
             }
             definition.uuid().flatMap(parts.views().catalog()::find).ifPresent(other -> {
-                // It was renamed since its UUID was read: two of one UUID would be taken for each other.
+                // The collection was renamed after its UUID was read, and UUIDs must stay unique.
                 throw COLLECTION_UUID_MISMATCH.because(
                         "Collection UUID does not match that specified: it belongs to %s", other.namespace());
             });
@@ -94,7 +96,7 @@ public final class CollectionWriter {
         });
     }
 
-    /** Adds what makes a collection. */
+    /** Adds the changes that create a collection. */
     public static void addCreate(
             WriteParts parts, Term term, Namespace namespace, Definition definition, ChangeList changes) {
         parts.proposer().checkDisk();
@@ -135,10 +137,9 @@ public final class CollectionWriter {
     }
 
     /**
-     * Makes a plain collection for a write that found none. One that somebody made in between is what the write wants,
-     * whatever its options.
+     * Creates a plain collection for a write. A concurrently created one is accepted, whatever its options.
      *
-     * @return whether it was made
+     * @return whether it was created
      */
     public boolean createImplicitly(Namespace namespace, Operation operation) {
         return create(namespace, Definition.PLAIN, _ -> {}, operation);
@@ -149,7 +150,7 @@ public final class CollectionWriter {
         return drop(namespace, _ -> true, operation);
     }
 
-    /** Drops the collection of a UUID and no other one that has its name by then; false if there is none. */
+    /** Drops a collection only if it has this UUID; returns whether it did. */
     public boolean drop(Namespace namespace, UUID uuid, Operation operation) {
         return drop(namespace, entry -> entry.uuid().equals(uuid), operation);
     }
@@ -170,9 +171,9 @@ public final class CollectionWriter {
         });
     }
 
-    /** Drops all collections of a database, those too that are being made when this is called, and answers their number. */
+    /** Drops all collections of a database, including those being created, and returns their number. */
     public int dropDatabase(String database, Operation operation) {
-        // In this order: whoever makes one holds its lock until it is in the catalog.
+        // Order matters: a creator holds its lock until the collection is in the catalog.
         Set<Namespace> names = locked(database);
         parts.views().catalog().ofDatabase(database).forEach(entry -> names.add(entry.namespace()));
         int dropped = 0;
@@ -182,12 +183,12 @@ public final class CollectionWriter {
         return dropped;
     }
 
-    /** Waits until the collections of a database that are being made when this is called are in the catalog, or given up. */
+    /** Waits until the collection creations now running in a database have committed or aborted. */
     public void awaitMade(String database, Operation operation) {
         LockTables locks = parts.terms().current().locks();
         for (Namespace name : locked(database)) {
             if (parts.views().catalog().find(name).isPresent()) {
-                continue; // what is done there makes nothing
+                continue; // That operation creates no collection.
             }
             locks.begin().collection(name, true, operation).close();
         }
@@ -200,7 +201,7 @@ public final class CollectionWriter {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Tells change streams that a database is gone, all of whose collections have been dropped. */
+    /** Writes the change event of a database whose collections have all been dropped. */
     public void databaseDropped(String database, Operation operation) {
         new AtomicWrite(parts).run(List.of(), List.of(), operation, write -> {
             write.command(new Namespace(database, "cmd"), new BsonDocument("dropDatabase", new BsonInt32(1)));
@@ -208,7 +209,10 @@ public final class CollectionWriter {
         });
     }
 
-    /** @throws io.ostraka.core.error.CommandException 26 without a source, 48 with a target that must not be dropped */
+    /**
+     * Renames a collection. Throws NamespaceNotFound without a source, or NamespaceExists if the target may not be
+     * dropped.
+     */
     public void rename(Namespace from, Namespace to, boolean dropTarget, Operation operation) {
         ReservedCollections.checkWritable(from);
         ReservedCollections.checkWritable(to);
@@ -248,12 +252,11 @@ public final class CollectionWriter {
     }
 
     /**
-     * Makes a capped collection of one that is none, and takes away what is too much. Its documents and indexes stay where
-     * they are: their order is that of insertion already.
+     * Converts a collection to a capped one in place and removes the excess documents. Throws NamespaceNotFound,
+     * IllegalOperation if it is sharded, or InvalidOptions if it is not stored in insertion order.
      *
-     * @param options of the collection afterwards
-     * @param command as the oplog tells it
-     * @throws io.ostraka.core.error.CommandException 26 without the collection, 20 for a sharded one, 72 for one whose documents are in another order
+     * @param options the new options
+     * @param command the command to record in the oplog
      */
     public void convertToCapped(
             Namespace namespace,
@@ -262,7 +265,7 @@ public final class CollectionWriter {
             Operation operation) {
         ReservedCollections.checkWritable(namespace);
         AtomicReference<CollectionEntry> converted = new AtomicReference<>();
-        boolean unused = change(namespace, operation, (_, existing, changes) -> {
+        var _ = change(namespace, operation, (_, existing, changes) -> {
             parts.checkDdl(operation, namespace, existing);
             CollectionEntry entry =
                     existing.orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
@@ -276,18 +279,18 @@ public final class CollectionWriter {
     }
 
     /**
-     * What a {@code collMod} changes.
+     * The changes of a {@code collMod}.
      *
-     * @param options of the collection afterwards
-     * @param index whose definition is changed, with how
+     * @param options produces the new options
+     * @param index the index change, if any
      */
     public record Modification(Function<CollectionEntry, BsonDocument> options, Optional<IndexChange> index) {}
 
     /**
-     * A change of an index.
+     * A change to an index.
      *
-     * @param which finds the index, or says that there is none (27)
-     * @param shown what it changes, of an index as it is
+     * @param which finds the index, or throws IndexNotFound
+     * @param shown describes the affected options of an index
      */
     public record IndexChange(
             Function<CollectionEntry, IndexEntry> which,
@@ -298,15 +301,15 @@ public final class CollectionWriter {
     public record ModifiedIndex(IndexDefinition before, IndexDefinition after) {}
 
     /**
-     * Changes options and an index of a collection at once.
+     * Atomically changes a collection's options and an index. Throws NamespaceNotFound, or CannotDropShardKeyIndex if
+     * it would hide the last shard key index.
      *
-     * @param command as the oplog tells it
-     * @throws io.ostraka.core.error.CommandException 26 without the collection, 370 where the last index that supports the shard key would be hidden
+     * @param command the command to record in the oplog
      */
     public Optional<ModifiedIndex> modify(
             Namespace namespace, Modification modification, BsonDocument command, Operation operation) {
         AtomicReference<ModifiedIndex> modified = new AtomicReference<>();
-        boolean unused = change(namespace, operation, (_, existing, changes) -> {
+        var _ = change(namespace, operation, (_, existing, changes) -> {
             parts.checkDdl(operation, namespace, existing);
             CollectionEntry entry =
                     existing.orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
@@ -337,16 +340,15 @@ public final class CollectionWriter {
     }
 
     /**
-     * Makes this shard's part of a collection, or gives the one that is there the options and changeable parts of indexes
-     * that the collection has elsewhere: without chunks it heard of no change. Indexes that are not there elsewhere go, as long as
-     * it owns nothing.
+     * Creates this shard's copy of a collection, or updates the options and indexes of a copy that missed DDL
+     * operations while it had no chunks. Extra indexes are dropped only if the shard owns no chunks.
      *
-     * @return whether it was made
+     * @return whether it was created
      */
     public boolean createAlike(Namespace namespace, Definition definition, Operation operation) {
         boolean made = create(namespace, definition, existing -> checkUuid(existing, definition), operation);
         if (!made) {
-            boolean unused = change(namespace, operation, (_, existing, changes) -> {
+            var _ = change(namespace, operation, (_, existing, changes) -> {
                 existing.ifPresent(entry -> align(entry, definition, changes));
                 return true;
             });
@@ -355,9 +357,8 @@ public final class CollectionWriter {
     }
 
     /**
-     * Makes a collection with the options and indexes of another one, or a plain one where there is none.
-     *
-     * @throws io.ostraka.core.error.CommandException 166 where the other is a view, 28769 where it is on several shards, 17152 where it is capped
+     * Creates a collection with the options and indexes of another, or a plain one if that does not exist. Throws if
+     * the other is a view, sharded or capped.
      */
     public void createLike(Namespace fresh, Namespace like, Operation operation) {
         Optional<CollectionEntry> model = parts.views().catalog().find(like);
@@ -377,7 +378,7 @@ public final class CollectionWriter {
                         entry.indexes().stream().map(IndexEntry::definition).toList(),
                         Optional.empty()))
                 .orElse(Definition.PLAIN);
-        boolean unused = create(fresh, definition, operation);
+        var _ = create(fresh, definition, operation);
     }
 
     private static void align(CollectionEntry entry, Definition definition, ChangeList changes) {

@@ -7,20 +7,22 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.output.OutCollection;
+import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes away, once a leadership begins, what pipelines with {@code $out} have left half-written in earlier ones: who was
- * killed can not. A pipeline of a router that still runs then fails, and is told.
+ * Drops the temporary {@code $out} collections of earlier terms when a member becomes primary. A router's pipeline
+ * that still writes to one fails with an error.
  */
+@NullMarked
 public final class TemporaryCollectionCleaner {
     private static final Logger LOG = LoggerFactory.getLogger(TemporaryCollectionCleaner.class);
 
     private final WriteParts parts;
     private final Operation operation;
 
-    /** @param operation killed when the leadership is over */
+    /** Creates the task; {@code operation} is killed at step-down. */
     public TemporaryCollectionCleaner(WriteParts parts, Operation operation) {
         this.parts = parts;
         this.operation = operation;

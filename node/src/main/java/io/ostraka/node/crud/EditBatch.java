@@ -28,15 +28,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * The first statements of a batch in one proposal, each of which edits the document of an {@code _id}: a batch then waits for the disks
- * as often as it has proposals, not as it has statements. What comes out is what they would have done one after the other. It ends
- * before the first that needs more than to change its document or to insert it: another lock, another shard, or an error. That one has a
- * turn of its own. One thread, used once.
+ * Combines the leading by-{@code _id} statements of a batch into one proposal, so that they share a disk sync. The
+ * result equals running them in order. It stops before a statement that needs another lock or shard, or that fails;
+ * that statement runs alone. Single-use and not thread-safe.
  */
+@NullMarked
 final class EditBatch {
-    /** What a statement is about: a document that is there, one that it inserts, or nothing. */
+    /** A statement's target: an existing document, a document to insert, or nothing. */
     private record Found(Editor.One statement, Optional<Row> row, Optional<Fresh> fresh) {}
 
     /** A document that an upsert inserts. */
@@ -65,13 +66,13 @@ final class EditBatch {
     }
 
     /**
-     * Runs them.
+     * Runs the statements.
      *
-     * @return what became of the first ones; none where the first needs its own turn
-     * @throws CommandException why the proposal was refused, or that its fate is unknown: then that of all of them
+     * @return the outcomes of the leading statements; empty if the first must run alone
+     * @throws CommandException if the proposal was rejected or its outcome is unknown, which affects all statements
      */
     List<EditOutcome> run(List<Editor.One> statements) {
-        operation.checkAlive(); // what became of a batch before this one may not be known, and then nothing follows it
+        operation.checkAlive(); // Do not continue after a batch whose outcome is unknown.
         Term term = parts.terms().current();
         LockSet locks = term.locks().begin().collection(namespace, false, operation);
         boolean proposed = false;
@@ -105,7 +106,7 @@ final class EditBatch {
             }
             List<Found> found = find(term, collection, statements);
             lock(collection, found, locks);
-            View view = present.get(); // of what was written before these locks were free
+            View view = present.get(); // Includes writes that held these locks earlier.
             try (UniqueCheck unique = UniqueCheck.of(view, collection)) {
                 for (Found each : found) {
                     int place = outcomes.size();
@@ -115,7 +116,7 @@ final class EditBatch {
                     if (outcome.isEmpty()) {
                         break;
                     }
-                    outcomes.add(outcome.get()); // its changes are in the proposal, however large that is by now
+                    outcomes.add(outcome.get()); // Its changes are already in the proposal, whatever the size.
                     if (bytes > WriteLimits.PROPOSAL_BYTES) {
                         break;
                     }
@@ -127,7 +128,7 @@ final class EditBatch {
         return outcomes;
     }
 
-    /** Documents that are there, then those to come, whose records are younger; their keys last. */
+    /** Locks existing documents, then new ones (which have higher RecordIds), then their keys. */
     private void lock(CollectionEntry collection, List<Found> found, LockSet locks) {
         Map<RecordId, Optional<byte[]>> inOrder = new TreeMap<>();
         List<IndexKey> keys = new ArrayList<>();
@@ -144,7 +145,7 @@ final class EditBatch {
         }
     }
 
-    /** Each document once: who changes one for the second time must see it as it is by then. */
+    /** Finds each document at most once, because a second edit must see the result of the first. */
     private List<Found> find(Term term, CollectionEntry collection, List<Editor.One> statements) {
         View view = present.get();
         Optional<CollectionEntry> seen = view.find(namespace);
@@ -161,7 +162,7 @@ final class EditBatch {
                 break;
             }
             Optional<Row> row = each.selection().first(view, seen.get());
-            // What is not there yet may be inserted by a statement before this one.
+            // An earlier statement may insert the missing document.
             boolean ownTurn = row.map(known -> rows.put(known.id(), known) != null)
                     .orElse(each.upsert().isPresent() ? collection.capped().isPresent() : inserts);
             if (ownTurn) {
@@ -190,11 +191,7 @@ final class EditBatch {
                 DocumentOwnership.shardKey(collection, document));
     }
 
-    /**
-     * Empty where it cannot be done here.
-     *
-     * @throws CommandException 11000 where somebody has inserted it meanwhile, a statement of this batch perhaps
-     */
+    /** Evaluates an upsert; empty if it must run alone. Throws DuplicateKey if the document was inserted meanwhile. */
     private Optional<EditOutcome> insert(UniqueCheck unique, CollectionEntry collection, int place, Fresh fresh) {
         CollectionEntry now = unique.collection();
         if (DocumentOwnership.of(now, collection, fresh.shardKey()) != DocumentOwnership.OWNED) {
@@ -211,7 +208,7 @@ final class EditBatch {
         return Optional.of(outcome);
     }
 
-    /** Empty where it cannot be done here. */
+    /** Evaluates an edit; empty if it must run alone. */
     private Optional<EditOutcome> edit(View view, CollectionEntry collection, int place, Found found) {
         if (found.row().isEmpty()) {
             recorded.idle(place, EditOutcome.NOTHING);

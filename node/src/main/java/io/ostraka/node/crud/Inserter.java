@@ -35,8 +35,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
-/** Inserts documents. Documents go into the log together, about a megabyte at a time. Safe for many threads. */
+/** Inserts documents, about a megabyte per proposal. Thread-safe. */
+@NullMarked
 public final class Inserter {
 
     private record Ready(int index, RawDocument document, List<DocumentKeys> keys, Optional<byte[]> shardKey) {}
@@ -54,7 +56,7 @@ public final class Inserter {
         return insert(namespace, documents, ordered, StatementRecorder.NOT, operation);
     }
 
-    /** The same as a retryable write; the places of its statements are those of the documents. */
+    /** Inserts documents as a retryable write, with one statement per document. */
     public InsertOutcome insert(
             Namespace namespace,
             List<RawDocument> documents,
@@ -71,7 +73,7 @@ public final class Inserter {
         return new InsertOutcome(run.inserted, run.last, List.copyOf(run.errors));
     }
 
-    /** One insert command. One thread. */
+    /** The state of one insert command. Not thread-safe. */
     private final class Run {
         private final Namespace namespace;
         private final List<RawDocument> documents;
@@ -83,7 +85,7 @@ public final class Inserter {
         private int inserted;
         private Optional<RawDocument> last = Optional.empty();
         private int next;
-        private long bytes; // of the group's documents that are inserted
+        private long bytes; // Counts only inserted documents.
         private boolean stopped;
 
         Run(
@@ -106,10 +108,10 @@ public final class Inserter {
                 try {
                     step();
                 } catch (CommandException stale) {
-                    if (stale.code().kind() != ErrorCode.Kind.ROUTING || inserted == 0 && errors.isEmpty()) {
+                    if (stale.code().kind() != ErrorCode.Kind.ROUTING || (inserted == 0 && errors.isEmpty())) {
                         throw stale;
                     }
-                    // Some are in already: the router must send the rest again, and only the rest.
+                    // Some documents are stored, so the router must resend only the rest.
                     int last = ordered ? next : documents.size() - 1;
                     for (int index = next; index <= last; index++) {
                         errors.add(new WriteError(index, stale));
@@ -117,7 +119,7 @@ public final class Inserter {
                     stopped = true;
                 }
             }
-            errors.sort(Comparator.comparing(WriteError::index));
+            errors.sort(Comparator.comparingInt(WriteError::index));
         }
 
         private void step() {
@@ -130,7 +132,7 @@ public final class Inserter {
             try {
                 Optional<CollectionEntry> collection = parts.views().catalog().find(namespace);
                 if (isCapped(collection) && !alone) {
-                    return; // made, or converted, while this waited: once more
+                    return; // The collection was created or converted during the wait; retry.
                 }
                 parts.checkWrite(operation, namespace, collection);
                 collection.ifPresent(CollectionEntry::checkIsCollection);
@@ -150,7 +152,7 @@ public final class Inserter {
             }
         }
 
-        /** What an {@code $out} fills it has made itself; it is gone when the primary has changed meanwhile. */
+        /** Refuses to recreate the temporary collection of an {@code $out}, which is dropped after a failover. */
         private static void checkMayMake(Namespace namespace) {
             if (OutCollection.isOne(namespace)) {
                 throw NAMESPACE_NOT_FOUND.because(
@@ -159,12 +161,12 @@ public final class Inserter {
             }
         }
 
-        /** Documents of a capped collection are inserted one after the other, so that their order is that of their ids. */
+        /** Inserts into a capped collection are serialized, so that RecordId order is insertion order. */
         private static boolean isCapped(Optional<CollectionEntry> collection) {
             return collection.isPresent() && collection.get().capped().isPresent();
         }
 
-        /** Inserts the next group; false if it could not begin because its first document is being handed over. */
+        /** Inserts the next group. Returns false if its first document is in a critical section. */
         private boolean group(Term term, LockSet locks, CollectionEntry collection) {
             boolean proposed = false;
             try {
@@ -242,7 +244,7 @@ public final class Inserter {
             }
         }
 
-        /** Makes the next documents ready, up to the size of a proposal; an ordered insert stops at the first that cannot be. */
+        /** Prepares up to one proposal of documents. An ordered insert stops at the first invalid one. */
         private List<Ready> prepare(CollectionEntry collection) {
             List<Ready> group = new ArrayList<>();
             long bytes = 0;

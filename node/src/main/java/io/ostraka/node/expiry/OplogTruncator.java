@@ -14,20 +14,21 @@ import io.ostraka.node.write.WriteParts;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the oplog within its bound: the leader proposes that the oldest rows go. Never those that somebody still has to
- * follow. One thread, from opening to closing.
+ * Truncates the oplog on the primary, keeping entries that a migration or resharding still needs. Runs on one thread.
  */
+@NullMarked
 public final class OplogTruncator implements Runnable {
     /**
-     * Bounds of the oplog.
+     * The oplog limits.
      *
-     * @param bytes what is kept at least, once there is so much
-     * @param everyBytes how much is written between two looks at it
-     * @param retentionMillis how long everything is kept, however much it is
+     * @param bytes the minimum size to retain
+     * @param everyBytes the bytes written between checks
+     * @param retentionMillis the minimum retention time, regardless of size
      */
     public record Limits(long bytes, long everyBytes, long retentionMillis) {
         public static final Limits DEFAULT = new Limits(512L << 20, 64L << 20, 0);
@@ -37,17 +38,17 @@ public final class OplogTruncator implements Runnable {
 
         private static final int MEGABYTE = 20;
 
-        /** Looked at as often as is good for so much. */
+        /** Returns limits with a check interval that suits the size. */
         public static Limits of(long bytes, long retentionMillis) {
             return new Limits(bytes, Math.min(DEFAULT.everyBytes, bytes / 8), retentionMillis);
         }
 
-        /** As {@code --oplogSize} says. */
+        /** Returns the limits for an {@code --oplogSize}. */
         public static Limits ofMegabytes(int megabytes) {
             return of((long) megabytes << MEGABYTE, 0);
         }
 
-        /** The same, kept for at least so long. */
+        /** Returns these limits with a minimum retention time. */
         public Limits retaining(double hours) {
             return new Limits(bytes, everyBytes, Math.round(hours * 3_600_000));
         }
@@ -69,9 +70,11 @@ public final class OplogTruncator implements Runnable {
     private final Operation operation;
 
     /**
-     * @param limits asked at each look
-     * @param neededFrom the cluster time from which rows are still needed; -1, the greatest of all, for none
-     * @param operation killed when the member closes
+     * Creates the task.
+     *
+     * @param limits read at each check
+     * @param neededFrom the earliest cluster time still needed, or -1 for none
+     * @param operation killed to stop the task
      */
     public OplogTruncator(WriteParts parts, Supplier<Limits> limits, LongSupplier neededFrom, Operation operation) {
         this.parts = parts;
@@ -103,7 +106,7 @@ public final class OplogTruncator implements Runnable {
         }
     }
 
-    /** Proposes what is too much, if it is. */
+    /** Proposes a truncation if the oplog exceeds its limits. */
     private void trim() {
         Limits bounds = limits.get();
         long needed = neededFrom.getAsLong();
@@ -120,7 +123,7 @@ public final class OplogTruncator implements Runnable {
             if (excess <= 0) {
                 return;
             }
-            // Whole proposals go: the one that is read when there is enough is the first to stay.
+            // Truncate between proposals: the current one is the first to stay.
             for (Optional<OplogRow> row = reader.next(); row.isPresent(); row = reader.next()) {
                 operation.checkAlive();
                 if (row.get().number() == 0) {

@@ -16,21 +16,22 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forgets the records of sessions that have written nothing for long, as no driver sends a write again after that, and of
- * transactions that were decided as long ago. One thread, from opening to closing; works while this member leads.
+ * Deletes session records and transaction decisions that are too old for any retry. Runs on one thread of the primary.
  */
+@NullMarked
 public final class SessionExpiry implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(SessionExpiry.class);
 
     /**
-     * How long records stay.
+     * The retention of records.
      *
-     * @param kept after the last write, at least
-     * @param pause between two looks at them
+     * @param kept the minimum time after the last write
+     * @param pause the interval between checks
      */
     public record Limits(Duration kept, Duration pause) {
         public static final Limits DEFAULT = new Limits(Duration.ofMinutes(30), Duration.ofMinutes(5));
@@ -40,7 +41,7 @@ public final class SessionExpiry implements Runnable {
     private final Limits limits;
     private final Operation operation;
 
-    /** @param operation killed when the member closes */
+    /** Creates the task, which stops when {@code operation} is killed. */
     public SessionExpiry(WriteParts parts, Limits limits, Operation operation) {
         this.parts = parts;
         this.limits = limits;
@@ -57,7 +58,7 @@ public final class SessionExpiry implements Runnable {
                 return;
             }
             try {
-                int unused = expire();
+                var _ = expire();
                 int forgotten = forgetDecisions();
                 LOG.debug("{} decisions of transactions were forgotten", forgotten);
             } catch (CommandException notNow) {
@@ -66,7 +67,7 @@ public final class SessionExpiry implements Runnable {
         }
     }
 
-    /** Forgets what became of prepared transactions, when no snapshot of before can be there any more. */
+    /** Deletes the decisions of prepared transactions that no remaining snapshot can precede. */
     public int forgetDecisions() {
         long before = parts.clock().wallMillis() - limits.kept().toMillis();
         PreparedWriter writer = new PreparedWriter(parts);
@@ -80,7 +81,7 @@ public final class SessionExpiry implements Runnable {
         }
     }
 
-    /** Forgets those that are old, and answers how many they were. */
+    /** Deletes expired records and returns their number. */
     public int expire() {
         long before = parts.clock().wallMillis() - limits.kept().toMillis();
         List<RawDocument> old = new ArrayList<>();

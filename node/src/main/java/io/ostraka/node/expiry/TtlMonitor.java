@@ -20,14 +20,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.bson.BsonDateTime;
+import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes documents whose time has come, by the indexes with {@code expireAfterSeconds}: those whose indexed field holds a
- * date, or an array with one, that is so long ago. Of a sharded collection each shard deletes what it owns. One thread,
- * from opening to closing; works while this member leads.
+ * Deletes documents whose date in a TTL index is more than {@code expireAfterSeconds} old. Each shard deletes only the
+ * documents that it owns. Runs on one thread of the primary.
  */
+@NullMarked
 public final class TtlMonitor implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(TtlMonitor.class);
 
@@ -37,10 +38,7 @@ public final class TtlMonitor implements Runnable {
     private final TtlSchedule schedule;
     private final Operation operation;
 
-    /**
-     * @param contexts what a query may know
-     * @param operation killed when the leadership is over
-     */
+    /** Creates the task; {@code operation} is killed at step-down. */
     public TtlMonitor(
             WriteParts parts, Editor editor, Supplier<RunContext> contexts, TtlSchedule schedule, Operation operation) {
         this.parts = parts;
@@ -57,7 +55,7 @@ public final class TtlMonitor implements Runnable {
                 boolean rescheduled =
                         operation.waitFor(schedule.change(), schedule.pause().toNanos());
                 if (!rescheduled && schedule.isOn()) {
-                    long unused = expire();
+                    var _ = expire();
                 }
             } catch (CommandException over) {
                 LOG.debug("documents expire no more here: {}", over.getMessage());
@@ -67,9 +65,9 @@ public final class TtlMonitor implements Runnable {
     }
 
     /**
-     * Deletes all that have expired, and answers how many they were. What cannot be deleted now is left for the next time.
+     * Deletes expired documents and returns their number. Failed deletions are left for the next pass.
      *
-     * @throws CommandException if the operation is over
+     * @throws CommandException if the operation has ended
      */
     public long expire() {
         long deleted = 0;

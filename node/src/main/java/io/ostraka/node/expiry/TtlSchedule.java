@@ -2,17 +2,18 @@ package io.ostraka.node.expiry;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
 
-/** Whether and how often documents expire; may change while the server runs. Safe for many threads. */
+/** The runtime settings of the TTL monitor. Thread-safe. */
+@NullMarked
 public final class TtlSchedule {
-    /** Between two looks at all indexes; MongoDB's own. */
+    /** MongoDB's default interval between passes. */
     public static final Duration PAUSE = Duration.ofSeconds(60);
 
     private boolean on = true;
     private Duration pause;
     private CompletableFuture<Void> change = new CompletableFuture<>();
 
-    /** @param pause between two looks, until somebody says otherwise */
     public TtlSchedule(Duration pause) {
         this.pause = pause;
     }
@@ -31,7 +32,7 @@ public final class TtlSchedule {
         }
     }
 
-    /** From now on, also for who waits already. */
+    /** Changes the interval, including the current wait. */
     public void every(Duration wanted) {
         CompletableFuture<Void> told;
         synchronized (this) {

@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.INDEX_OPTIONS_CONFLICT;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
+import static java.util.Objects.requireNonNull;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
@@ -37,19 +38,23 @@ import io.ostraka.storage.Rows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Builds and drops indexes. A build takes the collection for itself only at its two ends; in between writers maintain
- * what is being built, and it walks the records in small groups. Safe for many threads.
+ * Builds and drops indexes. A build locks the collection exclusively only at its start and end. In between it scans
+ * records in small batches while writers maintain the new index. Thread-safe.
  */
+@NullMarked
 public final class IndexWriter {
-    /** What {@code createIndexes} answers. */
+    /** The result of {@code createIndexes}. */
     public record Created(int before, int after, boolean createdCollection) {}
 
     private static final String SCAN = "Index Build: scanning collection";
@@ -60,14 +65,13 @@ public final class IndexWriter {
         this.parts = parts;
     }
 
-    /** What a creation has begun: indexes it builds, and those it wants that somebody else is building, by their idents. */
+    /** The idents of the indexes that this operation builds, and of those that it awaits from other builds. */
     private record Begun(List<Integer> own, List<Integer> others) {}
 
     /**
-     * Makes indexes and waits until they are ready. Those that are there already are left as they are; one that somebody
-     * else is building is waited for, and made after all if that was given up.
-     *
-     * @throws io.ostraka.core.error.CommandException 85 or 86 for a name or a key that means another index, 11000 where a unique key is held twice: then none of the new ones stays
+     * Builds the missing indexes outside any transaction. Waits for a concurrent build of the same index, and builds
+     * it if that aborts. After IndexOptionsConflict, IndexKeySpecsConflict or DuplicateKey, none of the new indexes
+     * remains.
      */
     public Created create(Namespace namespace, List<IndexDefinition> definitions, Operation operation) {
 
@@ -102,7 +106,7 @@ public final class IndexWriter {
         }
     }
 
-    /** Waits for the end of builds. @return false if one of them was given up */
+    /** Waits for builds to end. Returns false if one was aborted. */
     private boolean areReady(Namespace namespace, List<Integer> building, Operation operation) {
         while (true) {
             long seen = parts.views().progress().catalogChanges();
@@ -116,14 +120,14 @@ public final class IndexWriter {
             if (left.stream().allMatch(IndexEntry::isReady)) {
                 return true;
             }
-            Void unused = operation.await(parts.views().progress().catalogChangeAfter(seen));
+            var _ = operation.await(parts.views().progress().catalogChangeAfter(seen));
         }
     }
 
     private Begun begin(Namespace namespace, List<IndexDefinition> definitions, Operation operation) {
         List<Integer> building = new ArrayList<>();
         List<Integer> others = new ArrayList<>();
-        boolean unused = new CollectionWriter(parts).change(namespace, operation, (term, existing, changes) -> {
+        var _ = new CollectionWriter(parts).change(namespace, operation, (term, existing, changes) -> {
             parts.checkDdl(operation, namespace, existing);
             CollectionEntry entry = present(existing, namespace);
             boolean empty;
@@ -211,7 +215,7 @@ public final class IndexWriter {
         return false;
     }
 
-    /** Goes on with the builds an earlier leader, or an earlier run, has left. */
+    /** Resumes builds that a failover or restart interrupted. */
     public void resume(Operation operation) {
         new IndexRebuilder(parts, this).rebuildAll(operation);
         Term term = parts.terms().current();
@@ -241,7 +245,7 @@ public final class IndexWriter {
                 CollectionEntry entry = parts.views().catalog().get(namespace);
                 IndexEntry index = find(entry, ident);
                 tell(entry, done, operation);
-                TreeMap<RecordId, RawDocument> page = page(entry, after);
+                NavigableMap<RecordId, RawDocument> page = page(entry, after);
                 done += page.size();
                 more = !page.isEmpty();
                 ChangeList changes = parts.changes();
@@ -259,7 +263,7 @@ public final class IndexWriter {
         }
     }
 
-    /** Documents come and go meanwhile, so what is done is never shown as more than all. */
+    /** Reports progress, which concurrent writes must not push beyond the total. */
     private void tell(CollectionEntry entry, long done, Operation operation) {
         try (View view = parts.views().open()) {
             long total = view.totals(entry).documents();
@@ -275,8 +279,8 @@ public final class IndexWriter {
                         "the index build on %s was aborted: the index was dropped", entry.namespace()));
     }
 
-    private TreeMap<RecordId, RawDocument> page(CollectionEntry entry, RecordId after) {
-        TreeMap<RecordId, RawDocument> page = new TreeMap<>();
+    private NavigableMap<RecordId, RawDocument> page(CollectionEntry entry, @Nullable RecordId after) {
+        NavigableMap<RecordId, RawDocument> page = new TreeMap<>();
         try (View view = parts.views().open();
                 Rows rows = view.records(entry)) {
             boolean on = after == null ? rows.first() : rows.seek(new RecordStore(entry.ident()).key(after));
@@ -319,7 +323,7 @@ public final class IndexWriter {
         try (View view = parts.views().open();
                 UniqueCheck check = new UniqueCheck(view, entry)) {
             keys.forEach((id, found) -> {
-                if (owned.get(id) && index.isUnique() && index.hasCurrentKeys()) {
+                if (requireNonNull(owned.get(id)) && index.isUnique() && index.hasCurrentKeys()) {
                     check.take(id, List.of(found), List.of());
                 }
                 changes.index(entry, id, found);
@@ -331,7 +335,7 @@ public final class IndexWriter {
         if (idents.isEmpty()) {
             return;
         }
-        boolean unused = new CollectionWriter(parts).change(namespace, operation, (_, existing, changes) -> {
+        var _ = new CollectionWriter(parts).change(namespace, operation, (_, existing, changes) -> {
             CollectionEntry entry = present(existing, namespace);
             for (int ident : idents) {
                 changes.catalog(new CatalogChange.PutIndex(
@@ -342,8 +346,8 @@ public final class IndexWriter {
     }
 
     /**
-     * Takes half-built indexes away, not as a part of the operation: that may be what was killed. Where that cannot be done
-     * now, or the leadership is over, the next leader goes on with them.
+     * Drops unfinished indexes in a new operation, because the original may have been killed. If that fails, the next
+     * primary resumes the builds.
      */
     private void abandon(Namespace namespace, List<Integer> idents, Term term, Throwable because) {
         if (idents.isEmpty()) {
@@ -363,10 +367,10 @@ public final class IndexWriter {
         }
     }
 
-    /** @param guarded whether the operation's placement must be the present one */
+    /** Drops indexes; {@code guarded} requires the operation's shard version to be current. */
     private int dropIf(Namespace namespace, Predicate<IndexEntry> which, boolean guarded, Operation operation) {
         int[] dropped = new int[1];
-        boolean unused = new CollectionWriter(parts).change(namespace, operation, (_, existing, changes) -> {
+        var _ = new CollectionWriter(parts).change(namespace, operation, (_, existing, changes) -> {
             if (guarded) {
                 parts.checkDdl(operation, namespace, existing);
             }
@@ -394,10 +398,10 @@ public final class IndexWriter {
     }
 
     /**
-     * Drops indexes, all of those named or none.
+     * Drops all the named indexes or none. Throws IndexNotFound, InvalidOptions for the {@code _id} index, or
+     * CannotDropShardKeyIndex for the last index of a ranged shard key.
      *
-     * @return how many there were before
-     * @throws io.ostraka.core.error.CommandException 27 for a name that is no index, 72 for the one on {@code _id}, 370 for the last one that supports the shard key, unless that is hashed
+     * @return the previous number of indexes
      */
     public int drop(Namespace namespace, List<String> names, Operation operation) {
         CollectionEntry entry = present(parts.views().catalog().find(namespace), namespace);
@@ -413,10 +417,10 @@ public final class IndexWriter {
     }
 
     /**
-     * Drops those of some names that are there, ready or not: asked for again it changes nothing.
+     * Drops those of the named indexes that exist, ready or not. Idempotent.
      *
-     * @param uuid of the collection; another one of its name is left as it is
-     * @return how many indexes there were before
+     * @param uuid the expected collection; another of the same name is unaffected
+     * @return the previous number of indexes
      */
     public int dropPresent(Namespace namespace, UUID uuid, List<String> names, Operation operation) {
         Optional<CollectionEntry> entry = parts.views()
@@ -433,7 +437,7 @@ public final class IndexWriter {
         return entry.map(found -> found.indexes().size()).orElse(0);
     }
 
-    /** Drops all but the one on {@code _id} and those that support the shard key. @return how many there were before */
+    /** Drops all but the {@code _id} and shard key indexes, and returns the previous number of indexes. */
     public int dropAll(Namespace namespace, Operation operation) {
         CollectionEntry entry = present(parts.views().catalog().find(namespace), namespace);
         dropIf(

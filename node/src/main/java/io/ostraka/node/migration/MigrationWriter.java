@@ -30,31 +30,32 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * What a recipient and a clean-up write below the command path. Documents on their way in are not owned yet and are not
- * checked for unique keys. They are found again by their {@code _id} and shard key, which no two documents of a collection share;
- * documents of two shards may have one {@code _id}, and a move may bring them together. Safe for many threads.
+ * Writes for migration recipients and range deletion. Incoming documents are unowned and skip uniqueness checks. They
+ * are identified by {@code _id} and shard key, because documents from two shards may share an {@code _id}.
+ * Thread-safe.
  */
+@NullMarked
 public final class MigrationWriter {
-    /** A change of a donor. */
+    /** A change received from a donor. */
     public sealed interface Moved {
-        /** The document is there now: written over what came before, or new. */
+        /** Inserts or replaces a document. */
         record Put(RawDocument document) implements Moved {}
 
-        /** No document of an {@code _id} is in what is moved, but for those that are put after this. */
+        /** Deletes the documents with this {@code _id} in the migrating range. */
         record Delete(BsonValue id) implements Moved {}
     }
 
-    /** A document stored in the same proposal, in place of the one with its {@code _id}. */
+    /** A document that is upserted by {@code _id} in the same proposal. */
     public record Alongside(Namespace namespace, RawDocument document) {}
 
     /**
-     * Where documents come.
+     * The destination of a migration.
      *
-     * @param namespace of the collection
-     * @param uuid of the same: another one that has its name by now gets nothing
-     * @param range what is moved: of its keys this shard owns none, and holds no document but those of this move
+     * @param uuid the expected collection; another of the same name is never written
+     * @param range the migrating range, which this shard does not own and which holds only this migration's documents
      */
     public record Target(Namespace namespace, UUID uuid, KeyRange range) {}
 
@@ -65,12 +66,10 @@ public final class MigrationWriter {
     }
 
     /**
-     * Applies a donor's documents in order, in one proposal.
+     * Applies a donor's changes in order, in one proposal. Throws NamespaceNotFound if the collection is gone.
      *
-     * @param changes in the donor's order
-     * @param alongside progress to store with them; nobody else writes to its collections meanwhile
-     * @return by what the unowned documents here have grown, negative where they have become fewer
-     * @throws io.ostraka.core.error.CommandException 26 NamespaceNotFound if the collection is not here any more
+     * @param alongside progress documents, whose collections must have no concurrent writer
+     * @return the change in the number of unowned documents
      */
     public DocumentSum apply(Target target, List<Moved> changes, List<Alongside> alongside, Operation operation) {
         TreeSet<Namespace> excluded = new TreeSet<>();
@@ -99,14 +98,14 @@ public final class MigrationWriter {
         }
     }
 
-    /** One call being evaluated. One thread. */
+    /** The state of one batch. Not thread-safe. */
     private final class Incoming {
         private final Term term;
         private final View view;
         private final CollectionEntry target;
         private final KeyRange range;
         private final ChangeList changes = new ChangeList(parts.clock().wallMillis(), true);
-        /** By {@code _id}, where this call has looked or written. */
+        /** The documents that this batch has read or written, by {@code _id}. */
         private final Map<KeyString, List<RecordId>> here = new HashMap<>();
 
         private final Map<RecordId, Optional<RawDocument>> now = new HashMap<>();
@@ -142,7 +141,7 @@ public final class MigrationWriter {
             }
         }
 
-        /** The records of this move's documents of an {@code _id}: hardly ever more than one. */
+        /** Finds this migration's records with an {@code _id}; rarely more than one. */
         private List<RecordId> find(KeyString id) {
             List<RecordId> found = new ArrayList<>(1);
             try (KeyLookup equal = view.lookup(target.idIndex())) {
@@ -224,18 +223,17 @@ public final class MigrationWriter {
         }
 
         void lock(LockSet locks, Operation operation) {
-            // Nobody writes these but the mover, and one at a time: the locks are there for who drains the range.
+            // The migration is the only writer; the locks let a range drain wait for it.
             touched.forEach(id -> locks.document(target.ident(), id, Optional.empty(), operation));
         }
     }
 
     /**
-     * Deletes documents that are in a range and not owned: those a move has left behind, or that came with one that failed.
-     * Documents somebody has locked, that are owned, blocked, or not in the range any more, are left.
+     * Deletes orphaned documents in a range. Skips those that are locked, owned, blocked or no longer in the range.
      *
-     * @param seen the collection as it was when they were seen: nothing is deleted from another one that has its name by now
-     * @param ids where they were seen; at most a hundred or so
-     * @return how many were deleted
+     * @param seen the scanned collection; another of the same name is unaffected
+     * @param ids up to about a hundred records
+     * @return the number deleted
      */
     public int deleteUnowned(CollectionEntry seen, KeyRange range, List<RecordId> ids, Operation operation) {
         LockSet locks = parts.terms().current().locks().begin().collection(seen.namespace(), false, operation);

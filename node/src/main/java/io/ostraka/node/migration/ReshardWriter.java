@@ -23,21 +23,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * What one donor of a resharding sends to one recipient, written below the command path into a collection nobody sees
- * yet. Nothing is owned or checked for unique keys. A document is found again by its {@code _id} among those of the same
- * donor, which sends no rows about one that several of its documents have: their RecordIds are those that leave the donor's place as remainder, so no map from records there to records here
- * is stored, and equal {@code _id}s of two donors never touch. One thread.
+ * Writes one resharding donor's documents into the recipient's temporary collection, without ownership or uniqueness
+ * checks. A RecordId modulo the donor count identifies the donor, so equal {@code _id}s of two donors never collide
+ * and no record mapping is stored. A donor sends no oplog entries for an {@code _id} that several of its documents
+ * share. Not thread-safe.
  */
+@NullMarked
 public final class ReshardWriter {
     /**
-     * Which donor's.
+     * One donor's stream.
      *
-     * @param target the collection here; it must exist, and nobody else writes to it but the streams of other donors
-     * @param progress an internal collection of this stream alone, for how far it is
-     * @param place the donor's among all donors, from 0
-     * @param donors how many there are
+     * @param target the existing temporary collection, which only donor streams write
+     * @param progress the internal collection that holds this stream's progress
+     * @param place the donor's zero-based index
+     * @param donors the number of donors
      */
     public record Stream(Namespace target, Namespace progress, int place, int donors) {
         public Stream {
@@ -45,22 +47,22 @@ public final class ReshardWriter {
         }
     }
 
-    /** A change of the donor. */
+    /** A change received from the donor. */
     public sealed interface Copied {
-        /** A document of a page: of all pages together each comes once. */
+        /** A cloned document, which arrives exactly once. */
         record Listed(RawDocument document) implements Copied {}
 
-        /** The document is there now. */
+        /** Inserts or replaces a document. */
         record Put(RawDocument document) implements Copied {}
 
-        /** The document of an {@code _id} is gone there, or belongs to another recipient. */
+        /** Removes a document that was deleted or now belongs to another recipient. */
         record Gone(BsonValue id) implements Copied {}
     }
 
     /**
-     * What one call wrote.
+     * The result of a batch.
      *
-     * @param shared {@code _id}s that another document has here as well, at least while this was written
+     * @param shared the {@code _id}s that another document also had during the write
      */
     public record Written(int inserted, int updated, int deleted, List<BsonValue> shared) {}
 
@@ -73,14 +75,10 @@ public final class ReshardWriter {
         this.stream = stream;
     }
 
-    /**
-     * Applies the donor's documents in order, and stores how far it is, in one proposal.
-     *
-     * @param progress the document that says so
-     */
+    /** Applies the donor's changes in order and stores the progress document, in one proposal. */
     public Written apply(List<Copied> changes, RawDocument progress, Operation operation) {
         if (parts.views().catalog().find(stream.progress).isEmpty()) {
-            boolean unused = new CollectionWriter(parts).createImplicitly(stream.progress, operation);
+            var _ = new CollectionWriter(parts).createImplicitly(stream.progress, operation);
         }
         parts.proposer().checkDisk();
         Term term = parts.terms().current();
@@ -120,7 +118,7 @@ public final class ReshardWriter {
         return parts.indexer().keys(target.idIndex(), named).keys().iterator().next();
     }
 
-    /** A number no document of this donor has here. */
+    /** Allocates a RecordId for this donor. */
     private RecordId next(View view, CollectionEntry target) {
         if (last < 0) {
             last = new RecordStore(target.ident())
@@ -132,7 +130,7 @@ public final class ReshardWriter {
         return RecordId.of(last * stream.donors + stream.place);
     }
 
-    /** One call being evaluated. */
+    /** The state of one batch. */
     private final class Batch {
         private final View view;
         private final CollectionEntry target;
@@ -167,7 +165,7 @@ public final class ReshardWriter {
             List<RecordId> had = here.computeIfAbsent(id, _ -> find(id, document.get("_id")));
             if (had.isEmpty() || listed) {
                 if (!had.isEmpty()) {
-                    shared.add(document.get("_id")); // or the first was deleted since, of which a row will tell
+                    shared.add(document.get("_id")); // Or the first was deleted, and its oplog entry will follow.
                 }
                 RecordId fresh = next(view, target);
                 changes.copy(target, fresh, document, keys);
@@ -195,7 +193,7 @@ public final class ReshardWriter {
             had.clear();
         }
 
-        /** The records this donor's documents of an {@code _id} have here: hardly ever more than one. */
+        /** Finds this donor's records with an {@code _id}; rarely more than one. */
         private List<RecordId> find(KeyString id, BsonValue value) {
             List<RecordId> mine = new ArrayList<>(1);
             try (KeyLookup equal = view.lookup(target.idIndex())) {
@@ -216,7 +214,7 @@ public final class ReshardWriter {
             List<DocumentKeys> keys = parts.indexer().keys(collection, progress);
             try (Rows rows = view.records(collection)) {
                 if (rows.first()) {
-                    // The only one there is, of the same _id.
+                    // The only document, which has the same _id.
                     changes.bookAgain(
                             collection, RecordStore.recordId(rows.key()), RawDocument.of(rows.value()), progress);
                 } else {

@@ -1,14 +1,15 @@
 package io.ostraka.node.session;
 
 import io.ostraka.node.view.CatalogWatch;
+import org.jspecify.annotations.NullMarked;
 
-/** Takes a retryable write back to where it took its session, for it to wait without one. See {@link SessionWriter#held}. */
+/** Unwinds a retryable write so that it can wait without its session. See {@link SessionWriter#held}. */
+@NullMarked
 final class RestartWriteException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final transient CatalogWatch watch;
 
-    /** @param watch what it waits for */
     RestartWriteException(CatalogWatch watch) {
         super(null, null, false, false);
         this.watch = watch;

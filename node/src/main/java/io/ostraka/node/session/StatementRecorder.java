@@ -7,6 +7,7 @@ import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.EditOutcome;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * How what a write does is recorded in its own proposal, so that a retry of it is answered with the first result.
@@ -16,9 +17,10 @@ import java.util.function.IntUnaryOperator;
  * @param answer what is recorded of an outcome
  * @param mayFail whether building the answer can fail, in which case it is built before the write even without a session
  */
+@NullMarked
 public record StatementRecorder(
         HeldSession session, IntUnaryOperator numbers, Function<EditOutcome, RawDocument> answer, boolean mayFail) {
-    /** Of a write that is no retryable one. */
+    /** The recorder of a non-retryable write. */
     public static final StatementRecorder NOT =
             new StatementRecorder(HeldSession.NONE, place -> place, _ -> RawDocument.EMPTY);
 
@@ -26,16 +28,15 @@ public record StatementRecorder(
         this(session, numbers, answer, false);
     }
 
-    /** One statement alone. */
+    /** Returns a recorder for a single statement. */
     public static StatementRecorder one(HeldSession session, int number, Function<EditOutcome, RawDocument> answer) {
         return new StatementRecorder(session, _ -> number, answer);
     }
 
     /**
-     * Sees to it that a recorded answer is of the kind of command that asks for it.
+     * Throws IncompleteTransactionHistory if a recorded result belongs to another kind of command.
      *
-     * @param field that all its answers have, and no other kind's
-     * @throws io.ostraka.core.error.CommandException 217 IncompleteTransactionHistory if the number was another command's
+     * @param field a field that identifies this command's results
      */
     public static void checkKind(RawDocument answer, String field) {
         if (answer.find(field) == null) {
@@ -44,23 +45,23 @@ public record StatementRecorder(
         }
     }
 
-    /** The changes that follow are of the statement at a place. */
+    /** Attributes the following changes to the statement at a position. */
     public void under(int place, ChangeList changes) {
         if (session.isNumbered()) {
             changes.under(session.statement(numbers.applyAsInt(place)));
         }
     }
 
-    /** The statement at a place has changed something, and this is how. */
+    /** Records the outcome of a statement that made a change. */
     public void did(int place, EditOutcome outcome) {
         if (session.isNumbered()) {
             session.did(numbers.applyAsInt(place), answer.apply(outcome));
         } else if (mayFail) {
-            RawDocument unused = answer.apply(outcome);
+            var _ = answer.apply(outcome);
         }
     }
 
-    /** The statement at a place has changed nothing; recorded with the next that does. */
+    /** Notes a statement that changed nothing; it is recorded with the next change. */
     public void idle(int place, EditOutcome outcome) {
         if (session.isNumbered()) {
             session.idle(numbers.applyAsInt(place), answer.apply(outcome));

@@ -3,13 +3,15 @@ package io.ostraka.query.accumulator;
 import io.ostraka.query.run.OperatorMemory;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
-/** Gathers the values of one field of one group. One thread. */
+/** Accumulates one field of one group. Not thread-safe. */
+@NullMarked
 public interface Accumulator {
-    /** Takes in one document's value, which may be missing. */
+    /** Adds one document's value, which may be missing. */
     void add(BsonValue value);
 
-    /** What the group shows; missing for nothing. */
+    /** Returns the final value, which may be missing. */
     BsonValue result();
 
     /** The result over a sliding window, for which MongoDB uses other numeric types. */
@@ -17,18 +19,18 @@ public interface Accumulator {
         return result();
     }
 
-    /** What it has gathered, so that another one can go on from it. */
+    /** Returns the intermediate state for {@link #combine}. */
     BsonDocument partial();
 
-    /** Takes in what another one has gathered, as if its values had come after all so far. */
+    /** Merges another accumulator's state, as if its values followed all earlier ones. */
     void combine(BsonDocument partial);
 
-    /** Whether what it has gathered is a few numbers or one value, however much it takes in. */
+    /** Whether the state is a few numbers or one value, regardless of the input size. */
     default boolean isSmall() {
         return false;
     }
 
-    /** About how many bytes the gathered values take. */
+    /** Returns the approximate size of the state. */
     default long bytes() {
         return 64;
     }

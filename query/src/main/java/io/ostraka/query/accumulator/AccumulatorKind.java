@@ -14,10 +14,12 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
-/** One entry of the table of accumulators: its name, its form and how one is made. */
+/** An accumulator's name, argument syntax and factory. */
+@NullMarked
 public final class AccumulatorKind {
-    /** How the argument is written. */
+    /** The syntax of the argument. */
     public enum Form {
         /** One expression. */
         VALUE,
@@ -35,7 +37,7 @@ public final class AccumulatorKind {
         PERCENTILE
     }
 
-    /** Makes an accumulator from {@code n} or {@code p}, which is null where the form has none. */
+    /** Creates an accumulator from {@code n} or {@code p}, which is BSON null if the syntax has neither. */
     @FunctionalInterface
     private interface Maker {
         Accumulator make(BsonValue parameter, Collation collation);
@@ -104,7 +106,7 @@ public final class AccumulatorKind {
         return Optional.ofNullable(TABLE.get(name));
     }
 
-    /** Every accumulator there is, sorted. */
+    /** Returns all accumulator names, sorted. */
     public static List<String> names() {
         return Values.sorted(TABLE.keySet());
     }
@@ -117,10 +119,7 @@ public final class AccumulatorKind {
         return form;
     }
 
-    /**
-     * @param parameter {@code n} or {@code p}, or {@link BsonNull}
-     * @param collation how strings compare
-     */
+    /** Creates an accumulator; {@code parameter} is {@code n}, {@code p} or {@link BsonNull}. */
     public Accumulator make(BsonValue parameter, Collation collation) {
         return maker.make(parameter, collation);
     }

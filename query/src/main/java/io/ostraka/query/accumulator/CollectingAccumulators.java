@@ -1,6 +1,7 @@
 package io.ostraka.query.accumulator;
 
 import static io.ostraka.core.error.ErrorCode.location;
+import static java.util.Objects.requireNonNull;
 
 import io.ostraka.core.key.KeyString;
 import io.ostraka.query.collation.Collation;
@@ -10,8 +11,10 @@ import java.util.Map;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
 /** Accumulators that keep many values. */
+@NullMarked
 public final class CollectingAccumulators {
     private CollectingAccumulators() {}
 
@@ -123,7 +126,7 @@ public final class CollectingAccumulators {
 
         @Override
         public void combine(BsonDocument partial) {
-            add(partial.get("v"));
+            add(requireNonNull(partial.get("v")));
         }
     }
 }

@@ -11,8 +11,10 @@ import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
-/** Accumulators that keep the first few, the last few, or the numbers of which percentiles are picked. */
+/** The first-n, last-n and percentile accumulators. */
+@NullMarked
 final class MultiValueAccumulators {
     private MultiValueAccumulators() {}
 
@@ -63,7 +65,7 @@ final class MultiValueAccumulators {
         private double[] numbers = new double[4];
         private int count;
 
-        /** @param parts those of a percentile; empty for the median */
+        /** Computes the percentiles in {@code parts}, or the median if it is empty. */
         Quantiles(Optional<List<BsonValue>> parts) {
             this.parts = parts;
         }

@@ -10,8 +10,10 @@ import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
-/** Accumulators of numbers; what is no number is left out. */
+/** Numeric accumulators, which ignore other values. */
+@NullMarked
 public final class NumberAccumulators {
     private NumberAccumulators() {}
 

@@ -14,13 +14,15 @@ import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * Keeps the first or the last few by a key. Values come as {@code [key, value]}, or are their own key. Of equal keys
- * those that came first are before the others.
+ * Keeps the first or last n values by a key. An input is {@code [key, value]} or its own key. Ties keep their input
+ * order.
  */
+@NullMarked
 public final class RankingAccumulator extends RetainingAccumulator {
-    /** Which are kept, and what shows them. */
+    /** Selects the values to keep and the form of the result. */
     enum Shape {
         TOP(false, false, false),
         BOTTOM(true, false, false),
@@ -38,6 +40,7 @@ public final class RankingAccumulator extends RetainingAccumulator {
         }
     }
 
+    @SuppressWarnings("ArrayRecordComponent") // Compared only by a comparator.
     private record Ranked(byte[] key, long arrival, BsonValue value) {}
 
     private final Shape shape;
@@ -48,7 +51,7 @@ public final class RankingAccumulator extends RetainingAccumulator {
     private final PriorityQueue<Ranked> kept;
     private long arrived;
 
-    /** @param single whether the one that is kept is shown itself, not in an array */
+    /** With {@code single}, the result is one value instead of an array. */
     RankingAccumulator(Shape shape, long count, boolean single, Collation collation) {
         super("$" + shape.name().toLowerCase(Locale.ROOT) + (single ? "" : "N"));
         this.collation = collation;
@@ -110,7 +113,7 @@ public final class RankingAccumulator extends RetainingAccumulator {
         partial.getArray("v").forEach(this::add);
     }
 
-    /** What is added for a document: its place in the order and its value. */
+    /** Returns the input for a document: its sort key and value. */
     public static BsonArray pair(byte[] key, BsonValue value) {
         BsonValue there = Values.isMissing(value) ? BsonNull.VALUE : value;
         List<BsonValue> pair = new ArrayList<>();

@@ -1,13 +1,17 @@
 package io.ostraka.query.accumulator;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.value.Values;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
 /** Accumulators that keep one of the values. */
+@NullMarked
 final class SingleValueAccumulators {
     private SingleValueAccumulators() {}
 
@@ -41,7 +45,7 @@ final class SingleValueAccumulators {
         @Override
         public void combine(BsonDocument partial) {
             if (partial.getBoolean("a").getValue()) {
-                add(partial.get("v"));
+                add(requireNonNull(partial.get("v")));
             }
         }
     }
@@ -71,7 +75,7 @@ final class SingleValueAccumulators {
 
         @Override
         public void combine(BsonDocument partial) {
-            add(partial.get("v"));
+            add(requireNonNull(partial.get("v")));
         }
     }
 
@@ -116,7 +120,7 @@ final class SingleValueAccumulators {
 
         @Override
         public void combine(BsonDocument partial) {
-            add(partial.get("v"));
+            add(requireNonNull(partial.get("v")));
         }
     }
 }

@@ -10,12 +10,14 @@ import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
-/** How accumulated fields are begun and fed, for all that accumulate. */
+/** Creates and feeds the accumulators of grouping and window stages. */
+@NullMarked
 public final class AccumulatedFields {
     private AccumulatedFields() {}
 
-    /** @param id the group's, which the number of values wanted may depend on */
+    /** Creates an accumulator, whose {@code n} may depend on the group's {@code id}. */
     public static Accumulator make(Stage.Accumulated field, BsonValue id, RunContext context) {
         if (field.parameter() instanceof Expression.Literal(var constant)) {
             return field.kind().make(constant, context.collation());

@@ -3,6 +3,7 @@ package io.ostraka.query.group;
 import static io.ostraka.core.error.ErrorCode.GRANULARITY_NAN;
 import static io.ostraka.core.error.ErrorCode.GRANULARITY_NEEDS_NUMBERS;
 import static io.ostraka.core.error.ErrorCode.GRANULARITY_NEGATIVE;
+import static java.util.Objects.requireNonNull;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -27,11 +28,11 @@ import java.util.List;
 import org.bson.BsonInt64;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/**
- * One {@code $bucketAuto} being run: sorted, then cut into parts of about equal size. Equal values are never in two
- * buckets, so there may be fewer buckets than asked for.
- */
+/** Runs {@code $bucketAuto}. Equal values share a bucket, so there may be fewer buckets than requested. */
+@NullMarked
 public final class BucketAutoExecutor implements BlockingStage {
     private record Item(BsonValue by, long position, RawDocument document) {}
 
@@ -65,13 +66,13 @@ public final class BucketAutoExecutor implements BlockingStage {
         sort.close();
     }
 
-    /** The buckets, each made from the documents that are next. */
+    /** Builds buckets from consecutive documents. */
     private final class Buckets implements Iterator<RawDocument> {
         private final Iterator<Item> items;
         private final long size;
-        private Item next;
+        private @Nullable Item next;
         private int made;
-        private BsonValue min;
+        private @Nullable BsonValue min;
 
         Buckets(Iterator<Item> items, long size) {
             this.items = items;
@@ -90,7 +91,7 @@ public final class BucketAutoExecutor implements BlockingStage {
         @Override
         public RawDocument next() {
             boolean last = ++made == stage.count();
-            try (Bucket bucket = new Bucket(next.by)) {
+            try (Bucket bucket = new Bucket(requireNonNull(next).by)) {
                 while (next != null && (last || bucket.count < size)) {
                     take(bucket);
                 }
@@ -102,7 +103,7 @@ public final class BucketAutoExecutor implements BlockingStage {
 
         private void take(Bucket bucket) {
             context.interruption().check();
-            bucket.add(next);
+            bucket.add(requireNonNull(next));
             next = items.hasNext() ? items.next() : null;
         }
 
@@ -113,7 +114,7 @@ public final class BucketAutoExecutor implements BlockingStage {
             return bucket.shown(bucket.first, next != null ? next.by : bucket.last);
         }
 
-        /** A bucket between numbers of a series: it takes what lies below its rounded end. */
+        /** Builds a bucket with rounded bounds, including all values below the upper bound. */
         private RawDocument rounded(Bucket bucket, Granularity granularity) {
             BsonValue max = granularity.above(bucket.last);
             while (next != null
@@ -121,15 +122,15 @@ public final class BucketAutoExecutor implements BlockingStage {
                 take(bucket);
             }
             if (!Values.isTrue(max) && next != null) {
-                max = granularity.below(next.by); // nothing but zeros: they end below what comes next
+                max = granularity.below(next.by); // A bucket of zeros ends below the next value.
             }
-            RawDocument made = bucket.shown(min, max);
+            RawDocument made = bucket.shown(requireNonNull(min), max);
             min = max;
             return made;
         }
     }
 
-    /** What one bucket has gathered. */
+    /** The accumulators of one bucket. */
     private final class Bucket implements AutoCloseable {
         private final boolean needsInputOrder =
                 stage.output().stream().anyMatch(field -> field.kind().isOrderSensitive());
@@ -142,6 +143,7 @@ public final class BucketAutoExecutor implements BlockingStage {
 
         Bucket(BsonValue first) {
             this.first = first;
+            this.last = first;
             stage.output().forEach(field -> accumulators.add(AccumulatedFields.make(field, BsonNull.VALUE, context)));
         }
 

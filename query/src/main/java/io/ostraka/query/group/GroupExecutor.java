@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.QUERY_EXCEEDED_MEMORY_LIMIT_NO_DISK_USE_ALLOWED;
 import static io.ostraka.core.error.ErrorCode.SWITCH_NO_BRANCH;
 import static io.ostraka.core.error.ErrorCode.location;
+import static java.util.Objects.requireNonNull;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -30,11 +31,13 @@ import java.util.Map;
 import org.bson.BsonInvalidOperationException;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One group stage being run, whole or as one of its halves. Past the bound of memory what the groups have gathered goes to
- * disk, by their keys, and comes together again in the end.
+ * Runs {@code $group} or one of its halves. Beyond the memory limit it spills sorted runs and merges them at the end.
  */
+@NullMarked
 public final class GroupExecutor implements BlockingStage {
     private static final int GROUP_OVERHEAD_BYTES = 160;
 
@@ -77,8 +80,8 @@ public final class GroupExecutor implements BlockingStage {
     private long heapBytes;
     private long largestGroup;
     private long bytes;
-    /** The one met last: by an index the same _id comes many times in a row. */
-    private Member latest;
+    /** The most recent group, because an index scan returns equal keys consecutively. */
+    private @Nullable Member latest;
 
     public GroupExecutor(Stage.Group group, RunContext context) {
         this.group = group;
@@ -149,11 +152,11 @@ public final class GroupExecutor implements BlockingStage {
         memory.close();
     }
 
-    /** The groups of all runs in the order of their keys: each from what the runs have of it, in their order. */
+    /** Merges the runs by key, combining each group's states in run order. */
     private Iterator<RawDocument> combined() {
         Iterator<KeyedRuns.Row> rows = runs.merged();
         return new Iterator<>() {
-            private KeyedRuns.Row next = rows.hasNext() ? rows.next() : null;
+            private KeyedRuns.@Nullable Row next = rows.hasNext() ? rows.next() : null;
 
             @Override
             public boolean hasNext() {
@@ -163,7 +166,7 @@ public final class GroupExecutor implements BlockingStage {
             @Override
             public RawDocument next() {
                 context.interruption().check();
-                byte[] key = next.key();
+                byte[] key = requireNonNull(next).key();
                 Member member = begun(RawDocument.of(next.value()).get("_id"));
                 while (next != null && Arrays.equals(next.key(), key)) {
                     RawDocument partial = RawDocument.of(next.value());
@@ -195,12 +198,12 @@ public final class GroupExecutor implements BlockingStage {
     }
 
     private Member member(BsonValue id) {
-        // Documents are equal to BSON's library in any order of their fields, to us in the same one alone.
+        // BsonDocument.equals ignores field order, but group keys do not.
         boolean again = latest != null && !id.isDocument() && !id.isArray() && latest.id.equals(id);
         if (!again) {
             latest = found(id);
         }
-        return latest;
+        return requireNonNull(latest);
     }
 
     private Member found(BsonValue id) {
@@ -258,7 +261,7 @@ public final class GroupExecutor implements BlockingStage {
             try {
                 member.fields[i].combine(gathered.asDocument());
             } catch (BsonInvalidOperationException | NumberFormatException | NullPointerException e) {
-                throw notPartial(); // a client may write the second half by hand, over any documents
+                throw notPartial(); // A client can run the merging half on arbitrary documents.
             }
         }
     }

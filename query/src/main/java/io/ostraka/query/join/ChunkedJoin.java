@@ -1,5 +1,7 @@
 package io.ostraka.query.join;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
@@ -7,13 +9,16 @@ import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.FieldSetter;
 import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Documents with what belongs to them in another collection, part by part: each comes as often as it has parts, with an array
- * of one of them; at least once. For who takes the arrays apart again.
+ * Feeds an {@code $unwind} with join results in limited chunks. Each input document is returned once per chunk of its
+ * matches, and at least once.
  */
+@NullMarked
 public final class ChunkedJoin implements DocumentStream {
-    /** Bytes after which a part is full. */
+    /** The size at which a chunk is full. */
     private static final int PART_BYTES = 1 << 20;
 
     private final FieldPath as;
@@ -21,13 +26,15 @@ public final class ChunkedJoin implements DocumentStream {
     private final DocumentStream held;
     private final DocumentStream input;
     private final RunContext context;
-    private RawDocument document;
-    private DocumentStream matches;
+    private @Nullable RawDocument document;
+    private @Nullable DocumentStream matches;
     private boolean goesOn;
 
     /**
-     * @param join what belongs to a document
-     * @param held closed at the end, and closes the input
+     * Creates the stream.
+     *
+     * @param join returns a document's matches
+     * @param held closed at the end; must close the input
      */
     public ChunkedJoin(
             FieldPath as,
@@ -42,13 +49,13 @@ public final class ChunkedJoin implements DocumentStream {
         this.context = context;
     }
 
-    /** Whether the last document given was a further part of the one before. */
+    /** Whether the last document continued the matches of the previous one. */
     public boolean goesOn() {
         return goesOn;
     }
 
     @Override
-    public RawDocument next() {
+    public @Nullable RawDocument next() {
         while (true) {
             context.interruption().check();
             goesOn = matches != null;
@@ -62,7 +69,7 @@ public final class ChunkedJoin implements DocumentStream {
             RawBuilder part = new RawBuilder();
             int count = fill(part);
             if (count > 0 || !goesOn) {
-                return FieldSetter.set(document, as, part.build());
+                return FieldSetter.set(requireNonNull(document), as, part.build());
             }
         }
     }
@@ -70,7 +77,7 @@ public final class ChunkedJoin implements DocumentStream {
     private int fill(RawBuilder part) {
         int count = 0;
         while (part.size() < PART_BYTES) {
-            RawDocument match = matches.next();
+            RawDocument match = requireNonNull(matches).next();
             if (match == null) {
                 matches.close();
                 matches = null;

@@ -29,10 +29,13 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** One document's {@code $graphLookup}: step by step to what is connected, each document of the graph once. */
+/** Runs the breadth-first search of {@code $graphLookup} for one document. */
+@NullMarked
 public final class GraphLookupExecutor {
-    /** What a set needs for a key beside its bytes. */
+    /** The memory overhead of a set entry. */
     private static final int KEY_OVERHEAD_BYTES = 64;
 
     private static final int BATCH_BYTES = 1 << 20;
@@ -52,7 +55,7 @@ public final class GraphLookupExecutor {
         this.memory = new OperatorMemory("$graphLookup", context);
     }
 
-    /** The document with all it is connected to, which memory must hold. */
+    /** Returns the document with all its matches, which must fit in memory. */
     public static RawDocument apply(Stage.GraphLookup stage, RawDocument document, RunContext context) {
         try (SpillableList<RawDocument> all = SpillableList.documents("$graphLookup", context.with(SpillSpace.NONE));
                 OperatorMemory encoding = new OperatorMemory("$graphLookup", context)) {
@@ -67,7 +70,7 @@ public final class GraphLookupExecutor {
         }
     }
 
-    /** What a document is connected to, in turn; on disk, where memory does not hold it. */
+    /** Streams a document's matches, spilling to disk if needed. */
     public static DocumentStream found(Stage.GraphLookup stage, RawDocument document, RunContext context) {
         SpillableList<RawDocument> all = SpillableList.documents("$graphLookup", context);
         try {
@@ -79,7 +82,7 @@ public final class GraphLookupExecutor {
         Iterator<RawDocument> each = all.iterator();
         return new DocumentStream() {
             @Override
-            public RawDocument next() {
+            public @Nullable RawDocument next() {
                 return each.hasNext() ? each.next() : null;
             }
 
@@ -110,7 +113,7 @@ public final class GraphLookupExecutor {
         }
     }
 
-    /** Puts a value where to look next, once. */
+    /** Adds a value to the frontier unless it was already visited. */
     private void enter(Map<KeyString, BsonValue> frontier, BsonValue value) {
         KeyString key = context.collation().key(value);
         if (asked.add(key)) {
@@ -119,7 +122,7 @@ public final class GraphLookupExecutor {
         }
     }
 
-    /** Keys of where it has been stay in memory. */
+    /** Accounts for a visited key, which stays in memory. */
     private void keep(KeyString key) {
         keyBytes += key.bytes().length + KEY_OVERHEAD_BYTES;
         memory.hold(2 * keyBytes);

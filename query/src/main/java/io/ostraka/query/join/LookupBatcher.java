@@ -1,5 +1,7 @@
 package io.ostraka.query.join;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.query.filter.DocumentTest;
@@ -23,19 +25,21 @@ import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The documents a {@code $lookup} by one field is for, a few ahead: the other collection is asked once for what belongs to all of
- * them. Without an index that spares a scan for each, on a router a request. One at first and twice as many each time, so that who
- * wants few documents does not wait for many.
+ * Reads ahead for an equality {@code $lookup} and queries the foreign collection once per batch, which saves scans and
+ * network requests. The batch size doubles from one, so that a small limit returns quickly.
  */
+@NullMarked
 final class LookupBatcher implements DocumentStream {
     private static final int DOCUMENTS_MAX = 1_000;
     /** A batch of up to this many documents reserves no memory in advance. */
     private static final int FEW_DOCUMENTS = 16;
 
     private static final long BYTES_ENOUGH = 4 << 20;
-    /** What is held of the other collection; where more belongs to a batch, each of its documents is looked up alone. */
+    /** The limit on a batch's matches. Beyond it, each document is looked up separately. */
     private static final long FOUND_BYTES_MAX = 16 << 20;
 
     private final String from;
@@ -47,24 +51,24 @@ final class LookupBatcher implements DocumentStream {
     private final RunContext context;
     private final Deque<Waiting> ahead = new ArrayDeque<>();
     private final OperatorMemory memory;
-    private Waiting current;
+    private @Nullable Waiting current;
     private int documents = 1;
 
-    /** A document, and what belongs to it; null if that was not asked for. */
+    /** An input document and its matches, which are null if they were not fetched. */
     private static final class Waiting {
         private final RawDocument document;
-        private List<RawDocument> found;
+        private @Nullable List<RawDocument> found;
         private int last;
 
         private Waiting(RawDocument document) {
             this.document = document;
         }
 
-        /** @param number of the match, from 1: it may belong here for several of its values */
+        /** Adds a match once, even if several of its values match; {@code number} identifies it, from 1. */
         private void take(RawDocument match, int number) {
             if (last != number) {
                 last = number;
-                found.add(match);
+                requireNonNull(found).add(match);
             }
         }
     }
@@ -83,7 +87,7 @@ final class LookupBatcher implements DocumentStream {
                 FilterParser.parse(new BsonDocument(equality.foreign().text(), BsonNull.VALUE)), context);
     }
 
-    /** Empty for a {@code $lookup} whose pipeline sees what belongs to one document alone, or whose field may be an array's element. */
+    /** Returns empty if the subpipeline must run per document, or if the field may be an array position. */
     static Optional<LookupBatcher> of(Stage.Lookup stage, DocumentStream input, RunContext context) {
         return stage.equality()
                 .filter(equality -> stage.from().isPresent()
@@ -95,7 +99,7 @@ final class LookupBatcher implements DocumentStream {
     }
 
     @Override
-    public RawDocument next() {
+    public @Nullable RawDocument next() {
         if (ahead.isEmpty()) {
             boolean roomy = documents > FEW_DOCUMENTS && memory.tryHold(BYTES_ENOUGH);
             input.batch(documents, roomy ? BYTES_ENOUGH : OperatorMemory.STEP_BYTES)
@@ -111,9 +115,9 @@ final class LookupBatcher implements DocumentStream {
         return current == null ? null : current.document;
     }
 
-    /** What belongs to the document given last, if it is known by now. */
+    /** Returns the matches of the last document, if they were fetched. */
     Optional<List<RawDocument>> found() {
-        return Optional.ofNullable(current.found);
+        return Optional.ofNullable(requireNonNull(current).found);
     }
 
     private long waitingBytes() {
@@ -146,7 +150,7 @@ final class LookupBatcher implements DocumentStream {
         }
     }
 
-    /** @return false if there is too much of it to be held */
+    /** Fetches the batch's matches. Returns false if they exceed the limit. */
     private boolean read(
             BsonArray values, Map<KeyString, Collection<Waiting>> wanted, Collection<Waiting> withoutValue) {
         BsonDocument match = new BsonDocument(equality.foreign().text(), new BsonDocument("$in", values));
@@ -177,13 +181,13 @@ final class LookupBatcher implements DocumentStream {
         return true;
     }
 
-    /** What a document looks for; empty if that is more than a few plain values. */
+    /** Returns a document's join values, or empty unless they are a few plain values. */
     private Optional<List<BsonValue>> local(RawDocument document) {
         return Optional.of(JoinValues.local(document, equality.local()))
                 .filter(all -> all.stream().allMatch(LookupBatcher::isPlain));
     }
 
-    /** Whether a document that has this value has it as a key, and only such a document. */
+    /** Whether matching this value is equivalent to comparing keys. */
     private static boolean isPlain(BsonValue value) {
         return switch (value.getBsonType()) {
             case NULL, DOUBLE, INT32, INT64, DECIMAL128, STRING, OBJECT_ID, BOOLEAN, DATE_TIME, BINARY, TIMESTAMP ->

@@ -20,8 +20,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** {@code $lookup}: each document with an array of the other collection's that belong to it. */
+/** Runs {@code $lookup}: adds an array of foreign matches to each document. */
+@NullMarked
 public final class LookupStream implements DocumentStream {
     private final OperatorMemory memory;
 
@@ -29,8 +32,8 @@ public final class LookupStream implements DocumentStream {
     private final Optional<LookupBatcher> ahead;
     private final DocumentStream input;
     private final RunContext context;
-    private RawDocument sameForAll;
-    private SpillableList<RawDocument> heldForAll;
+    private @Nullable RawDocument sameForAll;
+    private @Nullable SpillableList<RawDocument> heldForAll;
 
     public LookupStream(Stage.Lookup stage, DocumentStream input, RunContext context) {
         this.stage = stage;
@@ -40,13 +43,13 @@ public final class LookupStream implements DocumentStream {
         this.input = ahead.isPresent() ? ahead.get() : input;
     }
 
-    /** The documents to ask {@link #matches} for, each when it has been given and before the next one is. */
+    /** Returns the input. Call {@link #matches} for each document before reading the next. */
     public DocumentStream documents() {
         return input;
     }
 
     @Override
-    public RawDocument next() {
+    public @Nullable RawDocument next() {
         RawDocument document = input.next();
         if (document == null) {
             return null;
@@ -67,7 +70,7 @@ public final class LookupStream implements DocumentStream {
         return sameForAll;
     }
 
-    /** The other collection's documents that belong to one, in turn; where all have the same they are read once and held. */
+    /** Streams a document's matches. Uncorrelated results are read once and cached. */
     public DocumentStream matches(RawDocument document) {
         if (stage.equality().isPresent() || !stage.let().isEmpty()) {
             return open(document);

@@ -4,13 +4,16 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** {@code $unionWith}: the documents that come, then the other collection's. */
+/** Runs {@code $unionWith}: returns the input, then the other collection's documents. */
+@NullMarked
 public final class UnionStream implements DocumentStream {
     private final Stage.UnionWith stage;
     private final DocumentStream input;
     private final RunContext context;
-    private DocumentStream other;
+    private @Nullable DocumentStream other;
 
     public UnionStream(Stage.UnionWith stage, DocumentStream input, RunContext context) {
         this.stage = stage;
@@ -19,7 +22,7 @@ public final class UnionStream implements DocumentStream {
     }
 
     @Override
-    public RawDocument next() {
+    public @Nullable RawDocument next() {
         if (other == null) {
             RawDocument own = input.next();
             if (own != null) {

@@ -26,11 +26,13 @@ import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.bson.types.ObjectId;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * What a {@code $merge} does with each document, in the words of the commands that do it: a document to insert, or a
- * statement of {@code update} whose constants {@code c} hold the document as {@code $$new}.
+ * Translates the documents of a {@code $merge} into inserts, or into update statements whose constants {@code c} bind
+ * the document to {@code $$new}.
  */
+@NullMarked
 public final class MergeStatements {
     private final Stage.Merge merge;
     private final List<FieldPath> on;
@@ -39,8 +41,10 @@ public final class MergeStatements {
     private final Supplier<ObjectId> ids;
 
     /**
-     * @param on the fields that say which document of the target is meant
-     * @param ids for documents without an {@code _id} where that is one of them
+     * Creates a translator.
+     *
+     * @param on the fields that identify a target document
+     * @param ids generates a missing {@code _id} if it is one of those fields
      */
     public MergeStatements(Stage.Merge merge, List<FieldPath> on, RunContext context, Supplier<ObjectId> ids) {
         this.merge = merge;
@@ -50,7 +54,7 @@ public final class MergeStatements {
         this.ids = ids;
     }
 
-    /** @throws io.ostraka.core.error.CommandException for a database of the server's own */
+    /** Rejects a target in an internal database. */
     public static void checkTarget(Stage writer, String database) {
         if (Set.of("admin", "config", "local").contains(database)) {
             throw location(
@@ -58,17 +62,17 @@ public final class MergeStatements {
         }
     }
 
-    /** Whether documents are inserted, and one that is there already is an error. */
+    /** Whether documents are inserted, so that a match is an error. */
     public boolean inserts() {
         return merge.matched() == Stage.Merge.Matched.FAIL;
     }
 
-    /** Whether a statement that finds no document is an error, 13113. */
+    /** Whether a statement without a match fails with MergeStageNoMatchingDocument. */
     public boolean mustMatch() {
         return merge.notMatched() == Stage.Merge.NotMatched.FAIL;
     }
 
-    /** The document, with the fields that name it checked; an {@code _id} is made where it must be there and is not. */
+    /** Validates the {@code on} fields and generates a required {@code _id}. */
     public RawDocument document(RawDocument made) {
         RawDocument document = made;
         if (made.find("_id") == null && on.contains(FieldPath.of("_id"))) {
@@ -90,7 +94,7 @@ public final class MergeStatements {
         return document;
     }
 
-    /** The statement of {@code update} for a document that {@link #document} has checked. */
+    /** Returns the update statement for a result of {@link #document}. */
     public RawDocument statement(RawDocument document) {
         BsonDocument filter = new BsonDocument();
         for (FieldPath path : on) {

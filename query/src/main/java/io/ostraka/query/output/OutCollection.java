@@ -7,30 +7,32 @@ import io.ostraka.core.placement.Namespace;
 import java.util.UUID;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * The collection that an {@code $out} fills and then puts in its target's place. Whoever began it takes it away when he fails;
- * of one who was killed the next primary does.
+ * The temporary collection that {@code $out} fills and renames to its target. A failed pipeline drops it; after a
+ * crash, the next primary does.
  */
+@NullMarked
 public final class OutCollection {
     private static final String PREFIX = "tmp.agg_out.";
 
-    /** How long a clean-up may take that nobody waits for. */
+    /** The timeout for dropping the collection after a failure. */
     public static final long CLEAN_UP_MILLIS = 30_000;
 
     private OutCollection() {}
 
-    /** Beside a target. */
+    /** Returns a temporary name in the target's database. */
     public static Namespace beside(Namespace target, UUID unique) {
         return new Namespace(target.database(), PREFIX + unique);
     }
 
-    /** Whether a collection is one: never made by the way, by a write that finds none. */
+    /** Whether a collection is temporary, and so must never be created implicitly. */
     public static boolean isOne(Namespace namespace) {
         return namespace.collection().startsWith(PREFIX);
     }
 
-    /** The {@code create} that makes it where the target is to be a time series and is not there yet. */
+    /** Returns the {@code create} command for a new time series target. */
     public static RawDocument ofSeries(Namespace fresh, BsonDocument timeseries) {
         return RawDocument.of(
                 new BsonDocument("create", new BsonString(fresh.collection())).append("timeseries", timeseries));

@@ -223,7 +223,7 @@ final class WindowParser {
 
     private Stage.WindowFields.Window window(BsonValue window) {
         if (window == null || window.isDocument() && window.asDocument().isEmpty()) {
-            return Stage.WindowFields.Documents.ALL;
+            return Stage.WindowFields.DocumentOffsets.ALL;
         }
         BsonDocument bounds = window.isDocument() ? window.asDocument() : new BsonDocument();
         for (String name : bounds.keySet()) {
@@ -295,7 +295,7 @@ final class WindowParser {
         if (!hasSortBy && (lower != Long.MIN_VALUE || upper != Long.MAX_VALUE)) {
             throw location(5339901, "Document-based bounds require a sortBy");
         }
-        return new Stage.WindowFields.Documents(lower, upper);
+        return new Stage.WindowFields.DocumentOffsets(lower, upper);
     }
 
     private static long bound(BsonValue bound, long unbounded) {

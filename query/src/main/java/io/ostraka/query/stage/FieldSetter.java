@@ -12,8 +12,10 @@ import io.ostraka.query.run.RunContext;
 import java.util.function.Consumer;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
 /** Sets one field of a document. */
+@NullMarked
 public final class FieldSetter {
     private FieldSetter() {}
 

@@ -9,11 +9,13 @@ import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * A series of preferred numbers, whose members are a decade's, times powers of ten, or the powers of two. Zero is below
- * them all.
+ * A preferred number series: the values of one decade times powers of ten, or the powers of two. Zero precedes them
+ * all.
  */
+@NullMarked
 public final class Granularity {
     private static final double[] POWERS_OF_TWO = {};
 
@@ -24,7 +26,7 @@ public final class Granularity {
         this.decade = decade;
     }
 
-    /** @throws io.ostraka.core.error.CommandException 40257 for a series that does not exist */
+    /** Returns the named series, or throws Location40257. */
     public static Granularity of(String name) {
         return new Granularity(
                 switch (name) {
@@ -75,7 +77,7 @@ public final class Granularity {
         return some;
     }
 
-    /** The series of three digits are rounded roots of ten, but for one number. */
+    /** Computes a three-digit series: rounded roots of ten, with one exception. */
     private static double[] resistors(int count) {
         double[] series = new double[count];
         for (int i = 0; i < count; i++) {

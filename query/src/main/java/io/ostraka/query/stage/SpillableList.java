@@ -1,6 +1,7 @@
 package io.ostraka.query.stage;
 
 import static io.ostraka.core.error.ErrorCode.QUERY_EXCEEDED_MEMORY_LIMIT_NO_DISK_USE_ALLOWED;
+import static java.util.Objects.requireNonNull;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -16,19 +17,17 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.RandomAccess;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/**
- * What a stage holds and looks at in any order: up to a bound in memory, the rest on disk, where there is space. One thread;
- * closing it gives the space back.
- *
- * @param <T> what is held
- */
+/** A random-access list that spills to disk beyond a memory limit. Closing releases its space. Not thread-safe. */
+@NullMarked
 public final class SpillableList<T> extends AbstractList<T> implements RandomAccess, AutoCloseable {
     private static final int OVERHEAD_BYTES = 48;
 
-    /** How rows are weighed, and written. */
+    /** Measures and encodes elements. */
     interface Form<T> extends SpillForm<T> {
-        /** About how many bytes of memory it takes. */
+        /** Returns an element's approximate size in memory. */
         long bytes(T row);
     }
 
@@ -38,7 +37,7 @@ public final class SpillableList<T> extends AbstractList<T> implements RandomAcc
     private final SpillSpace space;
     private final OperatorMemory memory;
     private final List<T> held = new ArrayList<>();
-    private SpillSpace.Rows rows;
+    private SpillSpace.@Nullable Rows rows;
     private long[] places = new long[0];
     private int spilled;
     private long bytes;
@@ -51,17 +50,17 @@ public final class SpillableList<T> extends AbstractList<T> implements RandomAcc
         this.memory = new OperatorMemory(stage, context);
     }
 
-    /** @param stage its name, for who is told that they do not fit */
+    /** Creates a list of documents; {@code stage} names the stage in errors. */
     public static SpillableList<RawDocument> documents(String stage, RunContext context) {
         return new SpillableList<>(stage, context.limits().sortBytesMax(), DocumentForm.INSTANCE, context);
     }
 
-    /** @param share how many such lists there are at once, which share the bound */
+    /** Creates one of {@code share} lists of values that divide the memory limit. */
     public static SpillableList<BsonValue> values(String stage, RunContext context, int share) {
         return new SpillableList<>(stage, context.limits().sortBytesMax() / share, ValueForm.INSTANCE, context);
     }
 
-    /** @throws io.ostraka.core.error.CommandException 292 past the bound, where nothing can go to disk */
+    /** Appends an element. Throws QueryExceededMemoryLimitNoDiskUseAllowed if it must spill and cannot. */
     @Override
     @SuppressWarnings("ReferenceEquality")
     public boolean add(T row) {
@@ -91,7 +90,7 @@ public final class SpillableList<T> extends AbstractList<T> implements RandomAcc
         if (index < held.size()) {
             return held.get(index);
         }
-        return form.decode(rows.get(places[index - held.size()]));
+        return form.decode(requireNonNull(rows).get(places[index - held.size()]));
     }
 
     @Override
@@ -128,7 +127,7 @@ public final class SpillableList<T> extends AbstractList<T> implements RandomAcc
         }
     }
 
-    /** A value is the only field of a document. */
+    /** Encodes a value as the only field of a document. */
     private enum ValueForm implements Form<BsonValue> {
         INSTANCE;
 

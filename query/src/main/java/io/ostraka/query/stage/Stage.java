@@ -24,19 +24,21 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
-/** A stage of a pipeline: a closed set of records, immutable and valid. */
+/** An immutable, validated pipeline stage. */
+@NullMarked
 public sealed interface Stage {
-    /** The field by which a stage between our own processes says which half it is. */
+    /** The internal field that marks the shard half or the merging half of a split stage. */
     String PART = "$ostrakaPart";
 
     record Match(Filter filter, BsonDocument source) implements Stage {}
 
     /**
-     * {@code $project}, {@code $addFields}, {@code $set} and {@code $unset}: one document of each document.
+     * {@code $project}, {@code $addFields}, {@code $set} and {@code $unset}.
      *
-     * @param name as the client wrote it
-     * @param source what stood behind the name
+     * @param name the original stage name
+     * @param source the original argument
      */
     record Project(String name, Projection projection, BsonValue source) implements Stage {}
 
@@ -45,7 +47,7 @@ public sealed interface Stage {
     /** One accumulated field of a group. */
     record Accumulated(String name, AccumulatorKind kind, Expression input, Expression parameter, SortPattern order) {}
 
-    /** {@code $bucketAuto}: sorted by a value, in about equal parts. */
+    /** {@code $bucketAuto}: groups sorted values into buckets of similar size. */
     record BucketAuto(
             Expression by, int count, List<Accumulated> output, Optional<Granularity> granularity, BsonDocument source)
             implements Stage {
@@ -54,14 +56,14 @@ public sealed interface Stage {
         }
     }
 
-    /** {@code $facet}: several pipelines over the same documents, by the fields their documents go to. */
+    /** {@code $facet}: pipelines over the same input, by output field. */
     record Facet(Map<String, SubPipeline> pipelines, BsonDocument source) implements Stage {
         public Facet {
             pipelines = Collections.unmodifiableMap(new LinkedHashMap<>(pipelines));
         }
     }
 
-    /** {@code $densify}: documents where a step has none. */
+    /** {@code $densify}: generates documents for missing steps. */
     record Densify(
             FieldPath field,
             List<FieldPath> partitionBy,
@@ -70,7 +72,7 @@ public sealed interface Stage {
             Bounds bounds,
             BsonDocument source)
             implements Stage {
-        /** From where to where steps are. */
+        /** The range to densify. */
         public sealed interface Bounds {}
 
         /** From the least to the greatest value of all. */
@@ -79,7 +81,7 @@ public sealed interface Stage {
         /** From the least to the greatest value of each partition. */
         public record OfPartition() implements Bounds {}
 
-        /** From one value to before another. */
+        /** An inclusive lower and exclusive upper bound. */
         public record Between(BsonValue from, BsonValue to) implements Bounds {}
 
         public Densify {
@@ -87,10 +89,10 @@ public sealed interface Stage {
         }
     }
 
-    /** {@code $fill} by methods: fields that are null or missing get what their neighbours say. */
+    /** {@code $fill} with a method: computes null or missing fields from neighboring documents. */
     record Fill(Expression partition, SortPattern order, Map<FieldPath, Method> fields, BsonDocument source)
             implements Stage {
-        /** How a value is found: on the line between its neighbours, or the last there was. */
+        /** Linear interpolation, or the last observation carried forward. */
         public enum Method {
             LINEAR,
             LOCF
@@ -100,7 +102,7 @@ public sealed interface Stage {
             fields = Collections.unmodifiableMap(new LinkedHashMap<>(fields));
         }
 
-        /** The same as windows: each field is filled with what its own values say. */
+        /** Returns the equivalent window stage. */
         public WindowFields asWindows() {
             List<WindowFields.Output> outputs = new ArrayList<>();
             fields.forEach((path, method) -> outputs.add(
@@ -112,33 +114,29 @@ public sealed interface Stage {
     /** {@code $setWindowFields}: fields computed from a document's neighbours in its partition. */
     record WindowFields(Expression partition, SortPattern order, List<Output> outputs, BsonDocument source)
             implements Stage {
-        /** A field and what it is given. */
+        /** An output field and its computation. */
         public record Output(FieldPath path, Computation computation) {}
 
-        /** How a value is found. */
+        /** A window operator. */
         public sealed interface Computation {}
 
-        /** Which documents around the one at hand are looked at. */
+        /** The bounds of a window, relative to the current document. */
         public sealed interface Window {
             /** Whether documents leave the window as it advances. */
             default boolean slides() {
                 return switch (this) {
-                    case Documents documents -> documents.lower() != Long.MIN_VALUE;
+                    case DocumentOffsets documents -> documents.lower() != Long.MIN_VALUE;
                     case Range range -> range.lower().isPresent();
                 };
             }
         }
 
-        /** From so many before to so many behind it; the least and the greatest long for all. */
-        public record Documents(long lower, long upper) implements Window {
-            public static final Documents ALL = new Documents(Long.MIN_VALUE, Long.MAX_VALUE);
+        /** Offsets in documents; the minimum and maximum long mean unbounded. */
+        public record DocumentOffsets(long lower, long upper) implements Window {
+            public static final DocumentOffsets ALL = new DocumentOffsets(Long.MIN_VALUE, Long.MAX_VALUE);
         }
 
-        /**
-         * Those whose place in the order is so far from its own.
-         *
-         * @param unit of time, for dates
-         */
+        /** Offsets in the sort value, with a time unit for dates. */
         public record Range(Optional<BsonValue> lower, Optional<BsonValue> upper, Optional<DateUnit> unit)
                 implements Window {
             /** The bound at the current document itself, which excludes its peers with the same value on that side. */
@@ -148,16 +146,16 @@ public sealed interface Stage {
         /** Accumulated over a window. */
         public record Over(Accumulated accumulated, Window window) implements Computation {}
 
-        /** {@code $derivative}. @param unitMillis the unit of time, for dates */
+        /** {@code $derivative}. {@code unitMillis} is the unit of time, for dates */
         public record Slope(Expression input, Optional<Long> unitMillis, Window window) implements Computation {}
 
-        /** {@code $integral}. @param unitMillis the unit of time, for dates */
+        /** {@code $integral}. {@code unitMillis} is the unit of time, for dates */
         public record Area(Expression input, Optional<Long> unitMillis, Window window) implements Computation {}
 
         /** {@code $covariancePop} and {@code $covarianceSamp}. */
         public record Covariance(Expression pair, boolean sample, Window window) implements Computation {}
 
-        /** {@code $expMovingAvg}. @param alpha the weight of the newest value */
+        /** {@code $expMovingAvg}. {@code alpha} is the weight of the newest value */
         public record MovingAverage(Expression input, BsonValue alpha) implements Computation {}
 
         /** {@code $linearFill} and {@code $locf}. */
@@ -171,7 +169,7 @@ public sealed interface Stage {
             }
         }
 
-        /** The value of the document some places further, or a constant where there is none. */
+        /** The value at an offset, or a default outside the partition. */
         public record Shift(Expression output, long by, BsonValue otherwise) implements Computation {}
 
         public WindowFields {
@@ -179,19 +177,19 @@ public sealed interface Stage {
         }
     }
 
-    /** {@code $redact}: what each document and the documents in it are worth seeing. */
+    /** {@code $redact}: keeps or prunes each document and subdocument. */
     record Redact(Expression decision, BsonValue source) implements Stage {}
 
-    /** Two fields that are equal: {@code local} of the document at hand, {@code foreign} of the other collection. */
+    /** The join condition: the input's {@code local} field equals the other collection's {@code foreign} field. */
     record Equality(FieldPath local, FieldPath foreign) {}
 
     /**
      * {@code $lookup}.
      *
-     * @param from the other collection; empty if the pipeline brings its documents
-     * @param let variables for the pipeline, from each document
-     * @param pipeline for the other collection's documents, as written
-     * @param outer variables that the pipeline may use too
+     * @param from the foreign collection; empty if the pipeline supplies its documents
+     * @param let variables computed from each input document
+     * @param pipeline the unparsed subpipeline
+     * @param outer the variables of the enclosing scope
      */
     record Lookup(
             Optional<String> from,
@@ -208,7 +206,7 @@ public sealed interface Stage {
         }
     }
 
-    /** {@code $unionWith}: then another collection's documents. */
+    /** {@code $unionWith}: appends another collection's documents. */
     record UnionWith(Optional<String> from, List<RawDocument> pipeline, Variables outer, BsonValue source)
             implements Stage {
         public UnionWith {
@@ -219,8 +217,8 @@ public sealed interface Stage {
     /**
      * {@code $graphLookup}.
      *
-     * @param depthMax steps beyond the first; negative for no bound
-     * @param restriction what each document must match too
+     * @param depthMax the maximum recursion depth; negative for unlimited
+     * @param restriction an additional filter on matches
      */
     record GraphLookup(
             String from,
@@ -261,7 +259,7 @@ public sealed interface Stage {
         }
     }
 
-    /** @param limit how many of the first are needed; 0 for all */
+    /** {@code $sort}, limited to the first {@code limit} documents unless that is 0. */
     record Sort(SortPattern by, long limit) implements Stage {}
 
     record Limit(long count) implements Stage {}
@@ -271,31 +269,31 @@ public sealed interface Stage {
     /** {@code $replaceRoot} and {@code $replaceWith}. */
     record ReplaceRoot(Expression newRoot, BsonValue source) implements Stage {}
 
-    /** {@code $sample}: whole, or as halves of which the first gives each document its lot and the second draws. */
+    /** {@code $sample}. When it is split, shards assign random values and the merger keeps the lowest. */
     record Sample(long count, Group.Part part, boolean tells) implements Stage {
         public Sample as(Group.Part other) {
             return new Sample(count, other, tells);
         }
 
-        /** The same, whose documents tell their lots. */
+        /** Returns this stage with the random values exposed as metadata. */
         public Sample telling() {
             return new Sample(count, part, true);
         }
     }
 
-    /** Documents tell from here on what they were sorted by. */
+    /** Attaches sort keys as metadata. */
     record SortKeys(SortPattern by) implements Stage {
         public static final String NAME = "$ostrakaSortKeys";
     }
 
-    /** A stage whose documents come from who runs the pipeline: {@code $collStats} and the like. Always first. */
+    /** A first stage whose documents the caller supplies, such as {@code $collStats}. */
     record FromOutside(String name, BsonValue source) implements Stage {}
 
     /**
-     * {@code $geoNear}: documents by their distance from a point. Always first.
+     * {@code $geoNear}: sorts by distance from a point. Always first.
      *
-     * @param key where documents have their place; empty for that of the one index that fits
-     * @param multiplier of the distance that is told
+     * @param key the location field; empty to use the only suitable index
+     * @param multiplier scales the reported distance
      */
     record GeoNear(
             Near near,
@@ -311,7 +309,7 @@ public sealed interface Stage {
         }
     }
 
-    /** What documents tell beside what is in them is for who sends this, another process; the last of its half. */
+    /** Ends a shard's half of a pipeline and returns metadata to the merging process. */
     record Tell(Set<Metadata> metadata) implements Stage {
         public static final String NAME = "$ostrakaTell";
 
@@ -320,29 +318,29 @@ public sealed interface Stage {
         }
     }
 
-    /** From here on documents tell nothing beside what is in them. */
+    /** Removes metadata from documents. */
     record Untold() implements Stage {
         public static final String NAME = "$ostrakaUntold";
     }
 
-    /** {@code $documents}: they come with the request. Always first. */
+    /** {@code $documents}: literal input. Always first. */
     record Documents(Expression documents, BsonValue source) implements Stage {}
 
     /**
-     * {@code $out}: the documents become a collection of their own, in place of the one that was there. Always last.
+     * {@code $out}: replaces a collection. Always last.
      *
-     * @param timeseries what {@code create} is told of it where it is to be a time series
+     * @param timeseries the options for creating a time series target
      */
     record Out(Optional<String> database, String collection, Optional<BsonDocument> timeseries, BsonValue source)
             implements Stage {}
 
     /**
-     * {@code $merge}: the documents are written into a collection. Always last.
+     * {@code $merge}: writes into a collection. Always last.
      *
-     * @param on the fields that say which document is meant; empty for the collection's own choice
-     * @param let variables of the pipeline beside {@code new}
-     * @param pipeline of {@link Matched#PIPELINE}, as written
-     * @param outer variables that the pipeline may use too
+     * @param on the identifying fields; empty for the default
+     * @param let variables in addition to {@code new}
+     * @param pipeline the unparsed pipeline of {@link Matched#PIPELINE}
+     * @param outer the variables of the enclosing scope
      */
     record Merge(
             Optional<String> database,
@@ -355,7 +353,7 @@ public sealed interface Stage {
             Variables outer,
             BsonDocument source)
             implements Stage {
-        /** What becomes of a document that is there. */
+        /** The {@code whenMatched} modes. */
         public enum Matched {
             REPLACE("replace"),
             KEEP_EXISTING("keepExisting"),
@@ -374,7 +372,7 @@ public sealed interface Stage {
             }
         }
 
-        /** What becomes of a document that is not there. */
+        /** The {@code whenNotMatched} modes. */
         public enum NotMatched {
             INSERT,
             DISCARD,
@@ -387,17 +385,17 @@ public sealed interface Stage {
         }
     }
 
-    /** What it asks of documents beside what is in them; other collections' documents tell nothing. */
+    /** Returns the metadata that the stage needs from its input. */
     default Set<Metadata> metadata() {
         return readsOthers() && !(this instanceof Facet) ? Set.of() : Metadata.named(toBson());
     }
 
-    /** Whether it can be nothing but the first stage. */
+    /** Whether the stage must be first. */
     default boolean comesFirst() {
         return this instanceof FromOutside || this instanceof Documents || this instanceof GeoNear;
     }
 
-    /** Whether it holds many documents at once, and puts them on disk where memory does not hold them. */
+    /** Whether the stage buffers documents and may spill to disk. */
     default boolean holdsMuch() {
         return switch (this) {
             case Sort _, Group _, BucketAuto _, WindowFields _, Densify _, Fill _, Facet _ -> true;
@@ -405,7 +403,7 @@ public sealed interface Stage {
         };
     }
 
-    /** Whether it writes what it is given, and gives nothing itself. */
+    /** Whether the stage writes its input instead of returning it. */
     default boolean writes() {
         return this instanceof Out || this instanceof Merge;
     }
@@ -471,7 +469,7 @@ public sealed interface Stage {
         BsonArray array = new BsonArray();
         for (Stage stage : stages) {
             array.add(stage.toBson());
-            if (stage instanceof Sort(var unused, var limit) && limit > 0) {
+            if (stage instanceof Sort(var _, var limit) && limit > 0) {
                 array.add(new Limit(limit).toBson());
             }
         }

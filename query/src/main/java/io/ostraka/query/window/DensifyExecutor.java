@@ -2,6 +2,7 @@ package io.ostraka.query.window;
 
 import static io.ostraka.core.error.ErrorCode.DENSIFY_TOO_MANY;
 import static io.ostraka.core.error.ErrorCode.location;
+import static java.util.Objects.requireNonNull;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -21,16 +22,19 @@ import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDateTime;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** One {@code $densify} being run, partition by partition: documents are made where a step has none. */
+/** Runs {@code $densify} on each partition. */
+@NullMarked
 public final class DensifyExecutor implements BlockingStage {
     private static final int MADE_MAX = 500_000;
 
     private final Stage.Densify stage;
     private final RunContext context;
     private final PartitionSort sort;
-    private BsonValue least; // of all partitions; null while there is none
-    private BsonValue most;
+    private @Nullable BsonValue least; // Across all partitions; null before the first value.
+    private @Nullable BsonValue most;
     private int made;
 
     public DensifyExecutor(Stage.Densify stage, RunContext context) {
@@ -54,7 +58,7 @@ public final class DensifyExecutor implements BlockingStage {
         sort.close();
     }
 
-    /** The same documents, of which the least and the greatest value are remembered. */
+    /** Passes documents through while tracking the minimum and maximum value. */
     private DocumentStream looking(DocumentStream input) {
         return new DocumentStream() {
             @Override
@@ -97,7 +101,7 @@ public final class DensifyExecutor implements BlockingStage {
         return found == null ? Values.MISSING : found.value();
     }
 
-    /** The documents of a partition, with those that are made before each and behind the last, one by one as they are asked for. */
+    /** Lazily interleaves a partition's documents with generated ones. */
     private Iterator<RawDocument> densify(List<RawDocument> partition) {
         Optional<Grid> grid = grid(partition);
         return new Iterator<>() {
@@ -105,7 +109,7 @@ public final class DensifyExecutor implements BlockingStage {
 
             @Override
             public boolean hasNext() {
-                return at < partition.size() || grid.isPresent() && grid.get().isWithin();
+                return at < partition.size() || (grid.isPresent() && grid.get().isWithin());
             }
 
             @Override
@@ -127,7 +131,7 @@ public final class DensifyExecutor implements BlockingStage {
         };
     }
 
-    /** Nothing where there is no value to begin at. Those without one come first in a partition. */
+    /** Returns the partition's steps, if it has a starting value. Documents without a value sort first. */
     private Optional<Grid> grid(List<RawDocument> partition) {
         RawDocument like = partition.isEmpty() ? RawDocument.EMPTY : partition.getFirst();
         return switch (stage.bounds()) {
@@ -135,7 +139,7 @@ public final class DensifyExecutor implements BlockingStage {
             case Stage.Densify.Full() ->
                 Optional.ofNullable(least)
                         .filter(_ -> !Values.isNullish(value(partition.getLast(), stage.field())))
-                        .map(from -> new Grid(from, most, true, like));
+                        .map(from -> new Grid(from, requireNonNull(most), true, like));
             case Stage.Densify.OfPartition() -> {
                 int first = 0;
                 while (first < partition.size() && Values.isNullish(value(partition.get(first), stage.field()))) {
@@ -152,7 +156,7 @@ public final class DensifyExecutor implements BlockingStage {
         };
     }
 
-    /** The steps of one partition, of which those that no document stands on are made. */
+    /** Generates documents for the unoccupied steps of one partition. */
     private final class Grid {
 
         private final BsonValue to;
@@ -161,7 +165,7 @@ public final class DensifyExecutor implements BlockingStage {
 
         private BsonValue next;
 
-        /** @param like a document of the partition */
+        /** Takes the partition fields from the document {@code like}. */
         Grid(BsonValue from, BsonValue to, boolean inclusive, RawDocument like) {
 
             this.to = to;
@@ -179,7 +183,7 @@ public final class DensifyExecutor implements BlockingStage {
             return isWithin() && before(next, value);
         }
 
-        /** Nothing is made where a document stands. */
+        /** Skips a step that a document occupies. */
         void pass(BsonValue value) {
             if (isWithin() && ValueOrder.equal(next, value)) {
                 next = value;

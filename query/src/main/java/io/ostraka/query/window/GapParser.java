@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.IDL_FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.IDL_UNKNOWN_FIELD;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 import static io.ostraka.core.error.ErrorCode.location;
+import static java.util.Objects.requireNonNull;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
@@ -27,12 +28,14 @@ import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
-/** Reads the stages that close gaps: {@code $densify} between documents, {@code $fill} within them. */
+/** Parses {@code $densify} and {@code $fill}. */
+@NullMarked
 public final class GapParser {
     private GapParser() {}
 
-    /** Constants are set by a stage of their own, document by document. */
+    /** Parses {@code $fill}. Constant values become a separate streaming stage. */
     public static List<Stage> fill(BsonValue argument, Variables variables) {
         BsonDocument options =
                 options("$fill", argument, Set.of("partitionBy", "partitionByFields", "sortBy", "output"), "output");
@@ -121,17 +124,19 @@ public final class GapParser {
     public static Stage densify(BsonValue argument) {
         BsonDocument options =
                 options("$densify", argument, Set.of("field", "partitionByFields", "range"), "field", "range");
-        BsonValue field = options.get("field");
+        BsonValue field = requireNonNull(options.get("field"));
         if (!field.isString()) {
             throw TYPE_MISMATCH.because("'field' of $densify must be a string");
         }
         BsonDocument range = options(
                 "$densify.range",
-                options.get("range").isNull() ? new BsonDocument() : document("$densify", options, "range"),
+                requireNonNull(options.get("range")).isNull()
+                        ? new BsonDocument()
+                        : document("$densify", options, "range"),
                 Set.of("step", "unit", "bounds"),
                 "step",
                 "bounds");
-        BsonValue step = range.get("step");
+        BsonValue step = requireNonNull(range.get("step"));
         if (!Values.isNumber(step)) {
             throw TYPE_MISMATCH.because("'step' of $densify must be a number, not %s", Values.typeName(step));
         }
@@ -149,7 +154,8 @@ public final class GapParser {
             throw location(6586400, "$densify requires an integer step when a unit is specified");
         }
         FieldPath path = ExpressionParser.path(field.asString().getValue());
-        return new Stage.Densify(path, paths(options), step, unit, bounds(range.get("bounds"), unit), options);
+        return new Stage.Densify(
+                path, paths(options), step, unit, bounds(requireNonNull(range.get("bounds")), unit), options);
     }
 
     private static Stage.Densify.Bounds bounds(BsonValue bounds, Optional<DateUnit> unit) {
@@ -186,7 +192,7 @@ public final class GapParser {
     }
 
     private static BsonDocument document(String stage, BsonDocument options, String name) {
-        if (!options.get(name).isDocument()) {
+        if (!options.isDocument(name)) {
             throw TYPE_MISMATCH.because("BSON field '%s.%s' must be an object", stage, name);
         }
         return options.getDocument(name);

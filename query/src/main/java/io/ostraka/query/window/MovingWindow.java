@@ -12,17 +12,19 @@ import java.util.List;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * What wide windows gather that leave documents behind as they move on. A document is taken in twice, and not once for each
- * window it is in: up to a mark it is known what each document and all behind it have gathered, and from the mark on what
- * all have. A window is put together of the two; once it has left the mark behind, the next mark is its end.
+ * Accumulates a wide sliding window, adding each document only twice. It keeps a suffix state for each document before
+ * a pivot and one running state after it, and combines the two. When the window passes the pivot, its end becomes the
+ * new pivot.
  */
+@NullMarked
 final class MovingWindow implements AutoCloseable {
     private final List<RawDocument> partition;
     private final Stage.Accumulated field;
     private final RunContext context;
-    /** The last document before the mark first. */
+    /** The suffix states, from the pivot backwards. */
     private SpillableList<RawDocument> before;
 
     private Accumulator behind;
@@ -46,7 +48,7 @@ final class MovingWindow implements AutoCloseable {
         accumulator.add(Evaluator.evaluate(field.input(), new Scope(document, context)));
     }
 
-    /** @param from no less than that of the window before, as is {@code to} */
+    /** Returns a window's result. Neither bound may decrease between calls. */
     BsonValue result(int from, int to) {
         if (from > mark) {
             setMark(from, to);

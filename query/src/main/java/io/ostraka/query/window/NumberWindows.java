@@ -26,15 +26,16 @@ import org.bson.BsonDouble;
 import org.bson.BsonInt64;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
-/** What window operators make of the numbers of one partition: a value for each document, in their order. */
+/** Numeric window operators, which produce one value per document of a partition, in order. */
+@NullMarked
 final class NumberWindows {
     private final List<RawDocument> partition;
     private final Optional<FieldPath> sortedBy;
     private final RunContext context;
     private final Consumer<BsonValue> results;
 
-    /** @param results is given the values */
     NumberWindows(
             List<RawDocument> partition,
             Optional<FieldPath> sortedBy,
@@ -235,7 +236,7 @@ final class NumberWindows {
         }
     }
 
-    /** {@code $locf}: the last value there was. */
+    /** {@code $locf}: carries the last value forward. */
     void carried(Expression input) {
         BsonValue last = BsonNull.VALUE;
         for (int i = 0; i < partition.size(); i++) {
@@ -245,7 +246,7 @@ final class NumberWindows {
         }
     }
 
-    /** {@code $linearFill}: on the line between the neighbours that are there; null where there are not two. */
+    /** {@code $linearFill}: interpolates between neighbors; null without one on each side. */
     void interpolated(Expression input) {
         int known = -1;
         BsonValue left = BsonNull.VALUE;

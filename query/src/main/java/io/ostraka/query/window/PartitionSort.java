@@ -1,5 +1,7 @@
 package io.ostraka.query.window;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.query.expression.Evaluator;
@@ -19,11 +21,11 @@ import java.util.Iterator;
 import java.util.List;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Documents in partitions, each in its order, one partition after the other. What does not fit into memory is sorted, and
- * held, on disk.
- */
+/** Sorts documents into partitions, spilling to disk if needed. */
+@NullMarked
 final class PartitionSort implements BlockingStage {
     private record Item(KeyString partition, RawDocument document) {}
 
@@ -32,9 +34,9 @@ final class PartitionSort implements BlockingStage {
     private final SortPattern order;
     private final RunContext context;
     private final BoundedSort<Item> sort;
-    private SpillableList<RawDocument> current;
+    private @Nullable SpillableList<RawDocument> current;
 
-    /** @param stage its name, for who is told that a partition does not fit */
+    /** Creates a sorter; {@code stage} names the stage in errors. */
     PartitionSort(String stage, Expression partition, SortPattern order, RunContext context) {
         this.stage = stage;
         this.partition = partition;
@@ -43,7 +45,7 @@ final class PartitionSort implements BlockingStage {
         this.sort = new BoundedSort<>(0, ItemForm.INSTANCE, context);
     }
 
-    /** The partitions, each until the next is asked for. */
+    /** Returns the partitions. Each is valid until the next is requested. */
     Iterator<List<RawDocument>> of(DocumentStream input) {
         BlockingStage.forEach(input, context, document -> {
             BsonValue value = Evaluator.evaluate(partition, new Scope(document, context));
@@ -55,7 +57,7 @@ final class PartitionSort implements BlockingStage {
         });
         Iterator<Item> items = sort.inOrder();
         return new Iterator<>() {
-            private Item next = items.hasNext() ? items.next() : null;
+            private @Nullable Item next = items.hasNext() ? items.next() : null;
 
             @Override
             public boolean hasNext() {
@@ -64,7 +66,7 @@ final class PartitionSort implements BlockingStage {
 
             @Override
             public List<RawDocument> next() {
-                KeyString one = next.partition;
+                KeyString one = requireNonNull(next).partition;
                 letGo();
                 current = SpillableList.documents(stage, context);
                 while (next != null && Arrays.equals(next.partition.bytes(), one.bytes())) {
@@ -90,7 +92,7 @@ final class PartitionSort implements BlockingStage {
         sort.close();
     }
 
-    /** A document behind its partition's key, with the length of that before them. */
+    /** Encodes the partition key's length, the key and the document. */
     private enum ItemForm implements SpillForm<Item> {
         INSTANCE;
 

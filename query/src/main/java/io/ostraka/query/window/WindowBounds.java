@@ -17,8 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDateTime;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
-/** Which documents of a partition are in the window of each. The windows of later documents begin and end no earlier. */
+/** Computes each document's window in a partition. The bounds never move backwards. */
+@NullMarked
 final class WindowBounds {
     private final List<RawDocument> partition;
     private final Stage.WindowFields.Window window;
@@ -26,14 +28,14 @@ final class WindowBounds {
     private int from;
     private int to;
 
-    /** @param sortedBy the field documents are sorted by, for a range */
+    /** A range window is measured on the {@code sortedBy} field. */
     WindowBounds(List<RawDocument> partition, Stage.WindowFields.Window window, Optional<FieldPath> sortedBy) {
         this.partition = partition;
         this.window = window;
         this.sortedBy = sortedBy;
     }
 
-    /** Where a document stands in the order. */
+    /** Returns a document's sort value. */
     private BsonValue value(int at, boolean date) {
         RawCursor found = sortedBy.orElseThrow().find(partition.get(at));
         BsonValue value = found == null ? Values.MISSING : found.value();
@@ -52,10 +54,10 @@ final class WindowBounds {
         return value;
     }
 
-    /** Moves to the window of a document; asked in the order of documents. */
+    /** Moves to a document's window. Must be called in document order. */
     void moveTo(int at) {
         switch (window) {
-            case Stage.WindowFields.Documents(var lower, var upper) -> {
+            case Stage.WindowFields.DocumentOffsets(var lower, var upper) -> {
                 from = Math.clamp(place(at, lower, 0), 0, partition.size());
                 to = Math.clamp(place(at, upper, partition.size() - 1) + 1, from, partition.size());
             }
@@ -108,7 +110,7 @@ final class WindowBounds {
         return from;
     }
 
-    /** The first document behind the window. */
+    /** The exclusive end of the window. */
     int to() {
         return to;
     }

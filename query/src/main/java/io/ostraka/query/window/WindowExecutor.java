@@ -24,12 +24,14 @@ import java.util.function.Consumer;
 import org.bson.BsonArray;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
-/** One {@code $setWindowFields} being run, partition by partition. All outputs see the documents as they came. */
+/** Runs {@code $setWindowFields} on each partition. All outputs are computed from the unmodified input. */
+@NullMarked
 public final class WindowExecutor implements BlockingStage {
     private static final String NAME = "$setWindowFields";
 
-    /** Documents that are gathered anew for each window as fast as a window is put together of parts. */
+    /** Up to this size, recomputing a window is as fast as combining partial states. */
     private static final int SHORT_WINDOW = 32;
 
     private final Stage.WindowFields stage;
@@ -58,7 +60,7 @@ public final class WindowExecutor implements BlockingStage {
         found.clear();
     }
 
-    /** The documents of a partition with what was found for each, put together when they are asked for. */
+    /** Lazily adds the computed fields to a partition's documents. */
     private Iterator<RawDocument> changed(List<RawDocument> partition) {
         letGo();
         for (Stage.WindowFields.Output output : stage.outputs()) {
@@ -121,7 +123,7 @@ public final class WindowExecutor implements BlockingStage {
         return stage.order().parts().stream().map(SortPattern.Part::path).findFirst();
     }
 
-    /** While windows begin where the last one did they grow by what is new; short ones are gathered anew. */
+    /** Accumulates incrementally while the window's start is fixed, and recomputes short windows. */
     private void over(List<RawDocument> partition, Stage.WindowFields.Over over, Consumer<BsonValue> values) {
         WindowBounds places = new WindowBounds(partition, over.window(), sortedBy());
         Accumulator accumulator = AccumulatedFields.make(over.accumulated(), BsonNull.VALUE, context);

@@ -10,6 +10,7 @@ import io.ostraka.command.admin.DropConnectionsCommand;
 import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.command.spec.AdminSpecs;
 import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.RawBuilder;
@@ -100,7 +101,7 @@ final class RouterCommands {
     }
 
     private BsonDocument showConcerns(Fields fields, Operation operation) {
-        boolean unused = fields.bool("inMemory", false);
+        IgnoredOptions.acceptBoolean(fields, "inMemory");
         BsonDocument shown =
                 services.config().ask(new BsonDocument("getDefaultRWConcern", new BsonInt32(1)), operation);
         concerns.take(shown);

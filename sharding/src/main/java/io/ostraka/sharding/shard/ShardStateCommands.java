@@ -7,6 +7,7 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -97,8 +98,8 @@ public final class ShardStateCommands {
     }
 
     private Namespace namespace(Fields fields) {
-        fields.value("startingFromKey"); // of releases that deleted one range at a time
-        fields.value("secondaryThrottle");
+        IgnoredOptions.accept(fields, "startingFromKey"); // of releases that deleted one range at a time
+        IgnoredOptions.accept(fields, "secondaryThrottle");
         return Namespace.parse(fields.ownString());
     }
 

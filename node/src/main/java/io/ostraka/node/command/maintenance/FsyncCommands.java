@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.command.spec.AdminSpecs;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.member.Member;
@@ -45,8 +46,8 @@ public final class FsyncCommands {
     }
 
     private static Fsync parse(Fields fields) {
-        fields.bool("async", false);
-        fields.bool("forBackup", false);
+        IgnoredOptions.acceptBoolean(fields, "async");
+        IgnoredOptions.acceptBoolean(fields, "forBackup");
         return new Fsync(
                 fields.bool("lock", false), fields.wholeNumber("fsyncLockAcquisitionTimeoutMillis", TIMEOUT_MILLIS));
     }

@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -34,10 +35,10 @@ public final class ValidateCommand extends DeclaredCommand<ValidateCommand.Reque
 
     private static Request parseRequest(Fields fields) {
         boolean full = fields.bool("full", false);
-        fields.bool("background", false);
-        fields.bool("scandata", false); // Obsolete, but PyMongo still sends it.
+        IgnoredOptions.acceptBoolean(fields, "background");
+        IgnoredOptions.acceptBoolean(fields, "scandata"); // Obsolete, but PyMongo still sends it.
 
-        fields.bool("metadata", false);
+        IgnoredOptions.acceptBoolean(fields, "metadata");
         return new Request(
                 new Namespace(fields.database(), fields.collection()), fields.bool("checkBSONConformance", full));
     }

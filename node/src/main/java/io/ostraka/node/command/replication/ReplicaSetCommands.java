@@ -9,6 +9,7 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.command.request.ClusterTimeRequests.AdvanceTimeRequest;
 import io.ostraka.command.request.ClusterTimeRequests.RetainSnapshotRequest;
 import io.ostraka.command.spec.ReplicationSpecs;
@@ -138,12 +139,12 @@ public final class ReplicaSetCommands {
     }
 
     private static int statusFields(Fields fields) {
-        fields.raw("initialSync");
+        IgnoredOptions.accept(fields, "initialSync");
         return 1;
     }
 
     private static int configFields(Fields fields) {
-        fields.raw("commitmentStatus");
+        IgnoredOptions.accept(fields, "commitmentStatus");
         return 1;
     }
 

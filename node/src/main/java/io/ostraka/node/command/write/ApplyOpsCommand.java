@@ -6,6 +6,7 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.command.request.CreateRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
@@ -44,8 +45,8 @@ public final class ApplyOpsCommand extends DeclaredCommand<List<RawDocument>> {
         if (fields.bool("alwaysUpsert", false)) {
             throw ErrorCode.NOT_IMPLEMENTED.because("applyOps does not support 'alwaysUpsert'");
         }
-        fields.raw("oplogApplicationMode");
-        fields.raw("allowAtomic");
+        IgnoredOptions.accept(fields, "oplogApplicationMode");
+        IgnoredOptions.accept(fields, "allowAtomic");
         return fields.requiredDocuments("applyOps").stream()
                 .filter(entry -> !new BsonString("n").equals(entry.get("op")))
                 .toList();

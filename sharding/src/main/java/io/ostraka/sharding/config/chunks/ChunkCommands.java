@@ -10,6 +10,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
@@ -112,7 +113,7 @@ public final class ChunkCommands {
     }
 
     private static SplitRequest splitRequest(Fields fields) {
-        fields.value("force");
+        IgnoredOptions.accept(fields, "force");
         SplitRequest request = new SplitRequest(
                 Namespace.parse(fields.ownString()),
                 Target.of(fields),
