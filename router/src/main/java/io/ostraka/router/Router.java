@@ -16,8 +16,6 @@ import io.ostraka.command.dispatch.SnapshotReads;
 import io.ostraka.command.dispatch.UserDirectory;
 import io.ostraka.command.session.SessionTerminator;
 import io.ostraka.command.session.Sessions;
-import io.ostraka.core.bson.RawBuilder;
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
 import io.ostraka.core.placement.ShardId;
@@ -36,14 +34,15 @@ import io.ostraka.router.command.SessionKills;
 import io.ostraka.router.command.TransactionsOnCluster;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.OtherRouters;
+import io.ostraka.router.gather.ReadTimes;
 import io.ostraka.router.gather.RulesOfCluster;
 import io.ostraka.router.gather.ScatterGather;
-import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.gather.StaleRetry;
-import io.ostraka.router.gather.Threads;
 import io.ostraka.router.remote.ConfigServers;
 import io.ostraka.router.remote.Shards;
+import io.ostraka.router.remote.Threads;
 import io.ostraka.router.routing.RoutingCache;
+import io.ostraka.router.transaction.RoutedTransactions;
 import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.client.ClientLimits;
 import io.ostraka.wire.client.ClusterClient;
@@ -112,9 +111,6 @@ public final class Router implements AutoCloseable {
             return new BsonDocument("msg", new BsonString("isdbgrid"));
         }
     };
-
-    /** How much later than now a snapshot is tried for, more with each attempt. */
-    private static final long SNAPSHOT_STEP_MILLIS = 5;
 
     private final ClusterClient client;
     private final ClusterServices services;
@@ -185,28 +181,10 @@ public final class Router implements AutoCloseable {
         server.everySecond(ends::expire);
     }
 
-    /**
-     * Now; where shards were past it when they were asked, later and later. All of them keep it: the session's next read may
-     * be of any.
-     */
-    private BsonTimestamp snapshotTime(Operation operation, int attempt) {
-        BsonTimestamp now = services.now(attempt * SNAPSHOT_STEP_MILLIS);
-        Optional<BsonTimestamp> seen = operation
-                .options()
-                .readConcern()
-                .map(concern -> concern.get("afterClusterTime"))
-                .filter(BsonTimestamp.class::isInstance)
-                .map(BsonTimestamp.class::cast);
-        BsonTimestamp chosen = seen.filter(time -> time.compareTo(now) > 0).orElse(now);
-        RawDocument keep = new RawBuilder().put("_ostrakaKeep", chosen).build();
-        List<RawDocument> unused = services.gather()
-                .replies(
-                        "admin",
-                        services.shards().known(operation).stream()
-                                .map(shard -> ShardRequest.read(shard, keep))
-                                .toList(),
-                        operation);
-        return chosen;
+    private BsonTimestamp snapshotTime(Operation operation) {
+        ReadTimes times = services.gather().times();
+        times.checkReadConcern(operation);
+        return times.next();
     }
 
     private ClusterServices services(Parts parts, RouterTime time) {
@@ -219,7 +197,11 @@ public final class Router implements AutoCloseable {
                 shards,
                 cache,
                 new StaleRetry(cache),
-                new ScatterGather(shards, threads),
+                new ScatterGather(
+                        shards,
+                        threads,
+                        new RoutedTransactions(shards, threads, time, parts.clock(), parts.ids()),
+                        new ReadTimes(time, parts.clock())),
                 threads,
                 new CursorRegistry(CursorRegistry.Limits.DEFAULT, parts.clock(), parts.ids()),
                 time,
@@ -232,6 +214,7 @@ public final class Router implements AutoCloseable {
     private CommonCommands.Parts common(Parts parts, Operations operations, SessionTerminator sessions) {
         List<Parameters.Parameter> parameters = new ArrayList<>(Parameters.common());
         parameters.addAll(parts.parameters());
+        parameters.addAll(HedgingParameters.of(services.gather().hedging()));
         RunContext context =
                 new RunContext(0, services.time().clusterTime(), () -> {}, parts.random(), QueryLimits.DEFAULT);
         return new CommonCommands.Parts(
@@ -265,16 +248,14 @@ public final class Router implements AutoCloseable {
 
     private Map<String, Supplier<? extends BsonValue>> sections(Parts parts) {
         Map<String, Supplier<? extends BsonValue>> sections = new LinkedHashMap<>();
-        sections.put(
-                "transactions",
-                () -> services.gather().transactions().counters().toBson());
+        sections.put("transactions", () -> services.gather().transactions().statistics());
         sections.put("sharding", () -> sharding(parts));
         sections.put(
                 "shardingStatistics",
                 () -> new BsonDocument(
                                 "numHostsTargeted", services.gather().targets().toBson())
                         .append("catalogCache", services.cache().statistics()));
-        sections.put("hedgingMetrics", () -> services.gather().targets().hedging());
+        sections.put("hedgingMetrics", () -> services.gather().hedging().statistics());
         return sections;
     }
 

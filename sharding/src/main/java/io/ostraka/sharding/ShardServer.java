@@ -8,6 +8,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.command.support.StateGate;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
 import io.ostraka.replication.Leadership;
@@ -35,6 +36,7 @@ import io.ostraka.sharding.shard.Splitter;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.shard.VersionCommands;
 import io.ostraka.sharding.stats.ShardCounters;
+import io.ostraka.sharding.transaction.TransactionService;
 import io.ostraka.wire.client.ClusterClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,6 +82,7 @@ public final class ShardServer implements AutoCloseable {
     private final Splitter splitter;
     private final RangeDeleter deleter;
     private final AbandonedBlocks blocks;
+    private final TransactionService transactions;
     /** What its jobs are part of; dead where it does not lead. */
     private volatile Operation duty;
 
@@ -113,6 +116,15 @@ public final class ShardServer implements AutoCloseable {
         CollectionPreparation preparation = new CollectionPreparation(member);
         placement = new PlacementCommands(member, refresher, parts.guard(), new Identities(), deleter, preparation);
         blocks = new AbandonedBlocks(member, config, refresher, preparation, parts.clock());
+        transactions = new TransactionService(new TransactionService.Parts(
+                member.views(),
+                member.transactionEnds(),
+                member.transactionEnds().decisions(),
+                parts.client(),
+                config,
+                () -> identity().orElseThrow().shard(),
+                () -> duty,
+                clock));
         member.keepOplogFrom(this::followedFrom);
         parts.guard()
                 .open(new ShardGuard.Parts(
@@ -125,6 +137,7 @@ public final class ShardServer implements AutoCloseable {
     public List<BsonDocument> running() {
         List<BsonDocument> rows = new ArrayList<>(mover.shown());
         rows.addAll(resharder.shown());
+        rows.addAll(transactions.currentOperations());
         return rows;
     }
 
@@ -136,6 +149,11 @@ public final class ShardServer implements AutoCloseable {
     /** The section {@code shardingStatistics} of {@code serverStatus}. */
     public BsonDocument statistics() {
         return statistics.counted();
+    }
+
+    /** Returns {@code serverStatus.twoPhaseCommitCoordinator}. */
+    public BsonDocument coordinatorStatistics() {
+        return transactions.statistics();
     }
 
     /** The least T0 of the moves out of this shard and of reshardings, whose rows must stay; -1 for none. */
@@ -157,6 +175,7 @@ public final class ShardServer implements AutoCloseable {
         resharder.start();
         mover.start();
         blocks.start();
+        transactions.start();
         Thread.ofVirtual()
                 .name("address-news")
                 .start(new AddressNews(config, this::identity, member.set()::connectionString, clock, duty));
@@ -181,6 +200,7 @@ public final class ShardServer implements AutoCloseable {
     public List<Command<?>> commands() {
         List<Command<?>> all = new ArrayList<>(placement.all());
         all.addAll(mover.commands());
+        transactions.commands().forEach(command -> all.add(StateGate.of(command, member)));
         all.addAll(resharder.commands());
         all.add(SplitCommand.of(splitter, member));
         all.add(SplitCommand.sizes(member));
@@ -212,6 +232,7 @@ public final class ShardServer implements AutoCloseable {
     public void close() {
         splitter.close();
         blocks.close();
+        transactions.close();
         mover.close();
         resharder.close();
         deleter.close();

@@ -10,9 +10,9 @@ import com.mongodb.client.MongoClient;
 import java.util.function.Consumer;
 
 /** One transaction tried once, and what became of it as far as a client can know. */
-final class Attempt {
+public final class Attempt {
     /** How it ended. */
-    enum Outcome {
+    public enum Outcome {
         COMMITTED,
         /** No commit was asked for, or it was refused: nothing of it may ever be seen. */
         ABORTED,

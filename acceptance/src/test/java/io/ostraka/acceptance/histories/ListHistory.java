@@ -16,9 +16,9 @@ import java.util.TreeSet;
  * exists of dependencies (a session's order, write after write, read of a write) each followed by at most one
  * anti-dependency (a write after a read): Cerone and Gotsman, "Analysing Snapshot Isolation", 2016.
  */
-final class ListHistory {
+public final class ListHistory {
     /** What a transaction did, in its order. */
-    sealed interface Op {
+    public sealed interface Op {
         int key();
 
         /** @param value used once in the whole history */
@@ -29,7 +29,7 @@ final class ListHistory {
     }
 
     /** @param client transactions of a client follow each other in the order of the history */
-    record Txn(int client, List<Op> ops, Outcome outcome) {}
+    public record Txn(int client, List<Op> ops, Outcome outcome) {}
 
     private final List<Txn> history;
     private final List<String> anomalies = new ArrayList<>();
@@ -46,7 +46,7 @@ final class ListHistory {
     private final List<Set<Integer>> antiDependencies = new ArrayList<>();
 
     /** @param end reads of all lists when everything was over */
-    ListHistory(List<Txn> history, List<Op> end) {
+    public ListHistory(List<Txn> history, List<Op> end) {
         this.history = history;
         for (Op op : end) {
             orders.put(op.key(), ((Op.Read) op).values());
@@ -63,7 +63,7 @@ final class ListHistory {
     }
 
     /** What cannot be under snapshot isolation, each in words; empty where all is well. */
-    List<String> anomalies() {
+    public List<String> anomalies() {
         orders.forEach(this::judgeOrder);
         Map<Integer, Integer> last = new HashMap<>();
         for (int i = 0; i < history.size(); i++) {

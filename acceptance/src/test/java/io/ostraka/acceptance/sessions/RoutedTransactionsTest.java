@@ -21,7 +21,6 @@ import com.mongodb.client.model.Sorts;
 import io.ostraka.acceptance.support.SharedCluster;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -120,28 +119,6 @@ class RoutedTransactionsTest {
         assertThat(things.find(eq("k", 100)).first()).containsEntry("n", 1);
     }
 
-    /** Drivers repeat for two minutes what is labelled as passing: a move may help once, and no more. */
-    @Test
-    void aDriverRepeatsOnceWhatNeedsTwoShards() {
-        AtomicInteger attempts = new AtomicInteger();
-        try (ClientSession session = client.startSession()) {
-            fails(
-                    263,
-                    false,
-                    () -> session.withTransaction(() -> {
-                        attempts.incrementAndGet();
-                        things.updateOne(session, eq("k", 5), inc("n", 1));
-                        return things.updateOne(session, eq("k", -5), inc("n", 1));
-                    }));
-            assertThat(attempts).hasValue(2);
-            session.withTransaction(() -> things.updateOne(session, eq("k", 5), inc("n", 1)));
-            session.startTransaction();
-            things.updateOne(session, eq("k", 5), inc("n", 1));
-            fails(263, () -> things.updateOne(session, eq("k", -5), inc("n", 1)));
-        }
-        assertThat(things.find(eq("k", 5)).first()).containsEntry("n", 1);
-    }
-
     private Document counters() {
         return client.getDatabase("admin")
                 .runCommand(new Document("serverStatus", 1))
@@ -171,22 +148,6 @@ class RoutedTransactionsTest {
     }
 
     @Test
-    void aSecondShardIsRefusedAndNothingStands() {
-        try (ClientSession session = client.startSession()) {
-            session.startTransaction();
-            things.updateOne(session, eq("k", 5), inc("n", 1));
-            fails(263, () -> things.updateOne(session, eq("k", -5), inc("n", 1)));
-            session.abortTransaction();
-            session.startTransaction();
-            fails(263, false, () -> things.find(session).first());
-            session.abortTransaction();
-        }
-        assertThat(things.countDocuments(eq("n", 1))).isZero();
-        // The lock is gone: a plain write does not wait.
-        assertThat(things.updateOne(eq("k", 5), inc("n", 1)).getModifiedCount()).isEqualTo(1);
-    }
-
-    @Test
     void conflictsHaveTheLabelAndEndsMayBeSentAgain() {
         try (ClientSession session = client.startSession()) {
             session.startTransaction();
@@ -202,33 +163,6 @@ class RoutedTransactionsTest {
             session.commitTransaction();
         }
         assertThat(things.countDocuments(eq("n", 1))).isEqualTo(2);
-    }
-
-    @Test
-    void anotherRouterMayCommit(SharedCluster shared) {
-        // By hand, since the driver keeps a transaction on its router: this client goes to now one, now the other.
-        String address = shared.cluster().connectionString() + "?retryWrites=false";
-        try (MongoClient both = MongoClients.create(address);
-                ClientSession session = both.startSession()) {
-            Document insert = new Document("insert", "things")
-                    .append("documents", List.of(new Document("_id", 50).append("k", 50)))
-                    .append("txnNumber", 1L)
-                    .append("startTransaction", true)
-                    .append("autocommit", false);
-            Document token = both.getDatabase(database.getName())
-                    .runCommand(session, insert)
-                    .get("recoveryToken", Document.class);
-            assertThat(token).containsEntry("recoveryShardId", owner(1));
-            for (int i = 0; i < 6; i++) {
-                Document commit = new Document("commitTransaction", 1)
-                        .append("txnNumber", 1L)
-                        .append("autocommit", false)
-                        .append("recoveryToken", token);
-                assertThat(both.getDatabase("admin").runCommand(session, commit))
-                        .containsEntry("ok", 1.0);
-            }
-        }
-        assertThat(things.find(eq("k", 50)).first()).isNotNull();
     }
 
     @Test

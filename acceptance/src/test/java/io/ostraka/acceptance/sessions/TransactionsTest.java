@@ -321,7 +321,8 @@ class TransactionsTest {
                     })
                     .isInstanceOf(RuntimeException.class);
         });
-        assertThat(node.member().engine().openViews()).isZero();
+        assertThat(node.member().engine().openViews())
+                .isEqualTo(node.member().views().history().size());
     }
 
     @Test

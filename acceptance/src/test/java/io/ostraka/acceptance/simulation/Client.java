@@ -88,4 +88,9 @@ final class Client {
         }
         return documents;
     }
+
+    /** Starts a transaction, whose commit can be recovered through the other client's router. */
+    SimulatedTransaction begin(Client other) {
+        return new SimulatedTransaction(this, other, session, ++number);
+    }
 }

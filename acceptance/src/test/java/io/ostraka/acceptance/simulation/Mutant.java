@@ -8,5 +8,7 @@ enum Mutant {
     /** A donor lets writers go on after a while, though it has asked for the commit. */
     UNBLOCKS_BY_TIME,
     /** A shard's writers ask whether they own a key before they wait for their locks, and not after. */
-    ASKS_BEFORE_LOCKS
+    ASKS_BEFORE_LOCKS,
+    /** A participant aborts a prepared transaction without its coordinator's decision. */
+    ABORTS_PREPARED
 }

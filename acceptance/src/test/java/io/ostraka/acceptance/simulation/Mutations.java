@@ -1,11 +1,13 @@
 package io.ostraka.acceptance.simulation;
 
+import io.ostraka.command.transaction.CommitRequests;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
+import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
@@ -38,6 +40,9 @@ final class Mutations {
         this.mutant = mutant;
         this.clock = clock;
         this.shards = shards;
+        if (mutant == Mutant.ABORTS_PREPARED) {
+            Thread.ofVirtual().name("mutant").start(this::abortPrepared);
+        }
         if (mutant == Mutant.UNBLOCKS_BY_TIME) {
             Thread unused = Thread.ofVirtual().name("mutant").start(this::unblock);
         }
@@ -145,5 +150,22 @@ final class Mutations {
 
     void close() {
         closed = true;
+    }
+
+    private void abortPrepared() {
+        while (!closed) {
+            for (Member shard : shards) {
+                List<PreparedTransaction> prepared = shard.views().prepared();
+                clock.pause(UNBLOCKS_NANOS);
+                try {
+                    prepared.forEach(transaction -> shard.transactionEnds()
+                            .applyDecision(
+                                    new CommitRequests.DecisionRequest(transaction.id(), Optional.empty()),
+                                    operation()));
+                } catch (CommandException notPrimary) {
+                    // The next round tries again.
+                }
+            }
+        }
     }
 }

@@ -40,6 +40,8 @@ class SimulationTest {
     private static final double LOSES = 0.02;
     private static final double DELAYS = 0.05;
 
+    private int shards = 2;
+    private final AtomicInteger commits = new AtomicInteger();
     private final AtomicInteger moves = new AtomicInteger();
     private final AtomicInteger reshardings = new AtomicInteger();
     private final AtomicInteger lives = new AtomicInteger();
@@ -85,6 +87,37 @@ class SimulationTest {
         run(WORLDS_LONG, this::write);
     }
 
+    @Test
+    void transactionsAcrossShardsAreAtomicAndIsolated() throws IOException {
+        runTransactions(Integer.getInteger("simulation.worlds", 4));
+    }
+
+    @Test
+    @Tag("long")
+    void transactionsAcrossShardsSurviveTenThousandSeeds() throws IOException {
+        runTransactions(WORLDS_LONG);
+    }
+
+    private void runTransactions(int worlds) throws IOException {
+        shards = 3;
+        run(worlds, this::transact);
+        System.out.println(commits + " commits");
+        assertThat(commits).hasValueGreaterThan(lives.get());
+    }
+
+    @Test
+    void aParticipantThatAbortsWithoutADecisionIsDetected() throws IOException {
+        shards = 3;
+        assertThat(firstFailure(WORLDS_OF_A_MUTANT, Mutant.ABORTS_PREPARED, this::transact)
+                        .orElseThrow())
+                .hasStackTraceContaining(TransactionScenario.ANOMALY);
+    }
+
+    private void transact(World world, long seed, int number) {
+        commits.addAndGet(new TransactionScenario(world, seed, number).run());
+        lives.incrementAndGet();
+    }
+
     private void write(World world, long seed, int number) {
         Scenario scenario = new Scenario(world, seed, "c" + number);
         scenario.run();
@@ -113,7 +146,9 @@ class SimulationTest {
 
     /** Shows that the lives above can fail. */
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"NONE", "ABORTS_PREPARED"})
     void aMutantIsFound(Mutant mutant) throws IOException {
         Optional<AssertionError> failure = firstFailure(WORLDS_OF_A_MUTANT, mutant, this::write);
         System.out.println(mutant + ": " + lives + " lives, then " + failure.map(Throwable::getMessage));
@@ -156,7 +191,7 @@ class SimulationTest {
         network.heal();
         try (WorldFolder folder = new WorldFolder()) {
             scheduler.run(() -> {
-                try (World world = new World(scheduler, random, network, folder.path(), resources, mutant)) {
+                try (World world = new World(scheduler, random, network, folder.path(), resources, mutant, shards)) {
                     for (int i = 0; i < LIVES; i++) {
                         try {
                             life.live(world, random.nextLong(), i);

@@ -34,7 +34,7 @@ class SteadyLoadTest {
         try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
                 WorldFolder folder = new WorldFolder()) {
             scheduler.run(() -> {
-                try (World world = new World(scheduler, random, network, folder.path(), resources, Mutant.NONE)) {
+                try (World world = new World(scheduler, random, network, folder.path(), resources, Mutant.NONE, 2)) {
                     Client client = world.client();
                     fill(client);
                     write(world, client, random);

@@ -28,11 +28,11 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 
 /**
- * A config server, two shards and a router as they are, on threads, a clock, a network and replica sets that a seed rules. Made
+ * A config server, shards and routers as they are, on threads, a clock, a network and replica sets that a seed rules. Made
  * and used by threads of its {@link Scheduler}.
  */
 final class World implements AutoCloseable {
-    private static final List<String> SETS = List.of("config", "shard0", "shard1");
+    private static final List<String> SETS = List.of("config", "shard0", "shard1", "shard2");
 
     static final String DATABASE = "d";
     private static final int ROUTERS = 2;
@@ -73,12 +73,13 @@ final class World implements AutoCloseable {
             LossyNetwork network,
             Path folder,
             StorageResources resources,
-            Mutant mutant) {
+            Mutant mutant,
+            int shards) {
         this.scheduler = scheduler;
         story = new Story(scheduler);
         this.network = network;
         ids = new Ids(scheduler, new Random(random.nextLong()));
-        for (int i = 0; i < SETS.size(); i++) {
+        for (int i = 0; i <= shards; i++) {
             members.add(MemberProcess.start(
                     settings(),
                     new MemberProcess.Settings(
@@ -114,10 +115,29 @@ final class World implements AutoCloseable {
         }
     }
 
+    /** Replaces a router by a new process at the same address. */
+    void restartRouter(int index) {
+        routers.get(index).close();
+        routers.set(
+                index,
+                RouterProcess.start(
+                        settings(members.size() + 1 + index), members.getFirst().connectionString()));
+    }
+
+    int preparedTransactions() {
+        return members.stream()
+                .mapToInt(process -> process.member().views().prepared().size())
+                .sum();
+    }
+
     private ProcessSettings settings() {
+        return settings(ports.incrementAndGet());
+    }
+
+    private ProcessSettings settings(int port) {
         return new ProcessSettings(
                 List.of(),
-                ports.incrementAndGet(),
+                port,
                 ProcessSettings.OPEN_KEY,
                 Optional.of(network),
                 new ProcessSettings.Limits(SERVER, CLIENT),
@@ -181,7 +201,7 @@ final class World implements AutoCloseable {
     void settle() {
         await("config", members.getFirst(), List.of("movePlans", "coordinators"));
         for (MemberProcess shard : members.subList(1, members.size())) {
-            await("config", shard, List.of("donations", "receipts", "rangeDeletions"));
+            await("config", shard, List.of("donations", "receipts", "rangeDeletions", "transaction_coordinators"));
         }
     }
 

@@ -38,7 +38,7 @@ class WriteBlockTest {
                 WorldFolder folder = new WorldFolder()) {
             scheduler.run(() -> {
                 try (World world =
-                        new World(scheduler, new Random(seed), network, folder.path(), resources, Mutant.NONE)) {
+                        new World(scheduler, new Random(seed), network, folder.path(), resources, Mutant.NONE, 2)) {
                     check(world, network, seed);
                 }
             });

@@ -48,7 +48,7 @@ public final class InProcess {
             long orphanDelayMillis,
             Balancer.Limits balancer) {
         return MemberProcess.start(
-                settings(port, Optional.empty()),
+                settings(port, Optional.empty(), StartParameters.of(List.of("enableTestCommands=1"))),
                 new MemberProcess.Settings(
                         kind,
                         folder,

@@ -11,7 +11,7 @@ import io.ostraka.query.sort.SortPattern;
 import io.ostraka.router.gather.MergeOrder;
 import io.ostraka.router.gather.MergedCursor;
 import io.ostraka.router.gather.ShardCursor;
-import io.ostraka.router.gather.Threads;
+import io.ostraka.router.remote.Threads;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.ArrayList;
 import java.util.List;

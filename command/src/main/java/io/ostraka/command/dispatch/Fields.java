@@ -57,6 +57,9 @@ public final class Fields {
             "stmtId",
             "stmtIds",
             "recoveryToken",
+            "$transaction",
+            "$snapshot",
+            "$attempt",
             QueryRules.FIELD,
             "$ostraka");
 

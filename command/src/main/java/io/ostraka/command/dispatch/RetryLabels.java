@@ -38,6 +38,7 @@ public final class RetryLabels {
             ErrorCode.LOCK_TIMEOUT,
             ErrorCode.SNAPSHOT_UNAVAILABLE,
             ErrorCode.SNAPSHOT_TOO_OLD,
+            ErrorCode.MIGRATION_CONFLICT,
             ErrorCode.STALE_CONFIG,
             ErrorCode.STALE_DB_VERSION,
             ErrorCode.NO_SUCH_TRANSACTION);
@@ -74,5 +75,18 @@ public final class RetryLabels {
             return failed.labelled(RETRYABLE);
         }
         return isTransient(failed.code()) ? failed.labelled(TRANSIENT) : failed;
+    }
+
+    /** Whether a router handles this error by sending the statement to other shards. */
+    public static boolean needsRetargeting(ErrorCode code) {
+        return code.kind() == ErrorCode.Kind.ROUTING
+                || code == ErrorCode.COMMAND_ON_SHARDED_VIEW_NOT_SUPPORTED_ON_MONGOD;
+    }
+
+    /** Whether a read can succeed at a later cluster time. */
+    public static boolean needsNewSnapshot(ErrorCode code) {
+        return code == ErrorCode.SNAPSHOT_TOO_OLD
+                || code == ErrorCode.SNAPSHOT_UNAVAILABLE
+                || code == ErrorCode.MIGRATION_CONFLICT;
     }
 }

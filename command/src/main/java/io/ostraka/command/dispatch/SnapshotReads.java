@@ -4,7 +4,6 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +20,7 @@ public record SnapshotReads<R>(Command<R> inner, Times times) implements Command
     /** Chooses a snapshot's cluster time. */
     @FunctionalInterface
     public interface Times {
-        BsonTimestamp choose(Operation operation, int attempt);
+        BsonTimestamp choose(Operation operation);
     }
 
     private static final int ATTEMPTS = 8;
@@ -56,10 +55,10 @@ public record SnapshotReads<R>(Command<R> inner, Times times) implements Command
         }
         for (int attempt = 0; ; attempt++) {
             try {
-                BsonTimestamp time = times.choose(operation, attempt);
+                BsonTimestamp time = times.choose(operation);
                 return told(inner.run(request, at(time, operation)), time);
             } catch (CommandException passed) {
-                if (passed.code() != ErrorCode.SNAPSHOT_TOO_OLD || attempt == ATTEMPTS - 1) {
+                if (!RetryLabels.needsNewSnapshot(passed.code()) || attempt == ATTEMPTS - 1) {
                     throw passed;
                 }
             }

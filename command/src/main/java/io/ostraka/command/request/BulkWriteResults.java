@@ -156,7 +156,7 @@ public final class BulkWriteResults {
         row.putIfAbsent("errmsg", new BsonString("no message"));
         rows.add(RawDocument.of(row));
         count("nErrors", 1);
-        stopped = request.ordered();
+        stopped = request.ordered() || operation.isInTransaction();
     }
 
     /** The per-operation results, in order. */

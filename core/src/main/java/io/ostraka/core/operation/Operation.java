@@ -121,6 +121,22 @@ public final class Operation {
                     comment);
         }
 
+        /** Returns options for a statement of an internal transaction. The statement IDs stay the client's. */
+        public Options inTransaction(RawDocument session, long number) {
+            return new Options(
+                    database,
+                    Optional.of(session),
+                    OptionalLong.of(number),
+                    InTransaction.CONTINUES,
+                    stmtIds,
+                    Optional.empty(),
+                    writeConcern,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    comment);
+        }
+
         /** Returns default options for a database. */
         public static Options of(String database) {
             return new Options(
@@ -239,6 +255,11 @@ public final class Operation {
                 mark,
                 proposed,
                 examined);
+    }
+
+    /** Returns a copy with its own kill signal, for a request that can be cancelled alone. */
+    public Operation cancellable() {
+        return new Operation(id, client, command, request, options, deadline, startedNanos);
     }
 
     /** Creates a subtask that shares the kill signal and has its own deadline. */

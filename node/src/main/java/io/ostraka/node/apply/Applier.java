@@ -1,6 +1,7 @@
 package io.ostraka.node.apply;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CatalogChange;
@@ -41,7 +42,8 @@ public final class Applier implements ReplicatedState {
     private final HybridClock clock;
     private final Map<Integer, Totals> totals = new HashMap<>();
     private final Progress progress;
-    private final Cuts cuts = new Cuts();
+    private final SnapshotHistory history =
+            new SnapshotHistory(Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 64));
     private volatile AppliedState current;
     // Set before a batch is written and published after: a snapshot taken in between belongs to one of the two.
     private volatile AppliedState next;
@@ -62,6 +64,7 @@ public final class Applier implements ReplicatedState {
         this.current = current;
         this.next = current;
         progress = new Progress(current.time());
+        history.add(engine.read(), current);
         clock.applied(new BsonTimestamp(current.time()));
     }
 
@@ -74,13 +77,17 @@ public final class Applier implements ReplicatedState {
         return new Applier(
                 engine,
                 clock,
-                stored(engine).orElseGet(() -> new AppliedState(LogPosition.start(incarnation), 0, Catalog.EMPTY)));
+                stored(engine)
+                        .orElseGet(
+                                () -> new AppliedState(LogPosition.start(incarnation), 0, Catalog.EMPTY, List.of())));
     }
 
     private static Optional<AppliedState> stored(Engine engine) {
         try (ReadView view = engine.read()) {
-            return MetaRows.position(view)
-                    .map(at -> new AppliedState(at.position(), at.time(), MetaRows.catalog(view, at.highestIdent())));
+            return MetaRows.position(view).map(at -> {
+                Catalog catalog = MetaRows.catalog(view, at.highestIdent());
+                return new AppliedState(at.position(), at.time(), catalog, PreparedTransaction.load(view, catalog));
+            });
         }
     }
 
@@ -116,9 +123,8 @@ public final class Applier implements ReplicatedState {
         return current.position();
     }
 
-    /** States of the past that are kept. */
-    public Cuts cuts() {
-        return cuts;
+    public SnapshotHistory history() {
+        return history;
     }
 
     /**
@@ -128,31 +134,32 @@ public final class Applier implements ReplicatedState {
     @Override
     public void apply(List<LogEntry> entries) {
         long reading = 0;
-        boolean any = false;
+        int count = 0;
         for (LogEntry entry : entries) {
             if (entry.proposalTerm() == entry.position().term()) {
                 long own = ProposalCodec.reading(entry.proposal());
-                reading = !any || Long.compareUnsigned(own, reading) > 0 ? own : reading;
-                any = true;
+                reading = count == 0 || Long.compareUnsigned(own, reading) > 0 ? own : reading;
+                count++;
             }
         }
-        if (any && cuts.wants()) {
-            cuts.leaves(current, timeAfter(current, reading), engine);
-        }
+        // Snapshots exist only between batches, so a record is stamped with the time at which it becomes visible.
+        long visibleAt = timeAfter(current, reading) + count - 1;
         try (Batch batch = engine.batch()) {
             AppliedState state = current;
             Touched touched = new Touched(batch);
             for (LogEntry entry : entries) {
-                state = apply(touched, state, entry, reading);
+                state = apply(touched, state, entry, reading, visibleAt);
             }
             touched.write(state);
             next = state;
             long sequence = engine.write(batch);
             boolean catalogChanged = state.catalog() != current.catalog();
+            history.add(engine.read(), state);
             current = state;
             seen = new Seen(state, sequence);
             clock.applied(new BsonTimestamp(state.time()));
             progress.publish(state.time(), catalogChanged, oplogBytesWritten.get());
+            touched.prepared.publish();
         }
     }
 
@@ -160,9 +167,9 @@ public final class Applier implements ReplicatedState {
         return Long.compareUnsigned(reading, state.time()) > 0 ? reading : state.time() + 1;
     }
 
-    private AppliedState apply(Touched touched, AppliedState state, LogEntry entry, long reading) {
+    private AppliedState apply(Touched touched, AppliedState state, LogEntry entry, long reading, long visibleAt) {
         if (entry.proposalTerm() != entry.position().term()) {
-            return new AppliedState(entry.position(), state.time(), state.catalog());
+            return new AppliedState(entry.position(), state.time(), state.catalog(), state.prepared());
         }
         Proposal proposal = ProposalCodec.decode(entry.proposal());
         long time = timeAfter(state, reading);
@@ -185,18 +192,22 @@ public final class Applier implements ReplicatedState {
                 touched.catalog(catalog, inner);
                 catalog = catalog.with(inner);
             } else if (change instanceof Change.PutStamped put) {
-                byte[] bytes = put.at(time);
+                byte[] bytes = put.at(visibleAt);
+                touched.prepared.onStamped(catalog, put, RawDocument.of(bytes));
                 new RecordStore(put.collection()).put(touched.batch, put.id(), bytes);
                 touched.plain(
                         new Change.Count(put.collection(), DocumentSum.of(RawDocument.of(bytes)), DocumentSum.NONE));
             } else {
+                if (change instanceof Change.PutRecord record) {
+                    touched.prepared.onPut(catalog, record);
+                }
                 touched.plain(change);
             }
         }
         if (row > 0) {
             touched.plain(new Change.Count(Change.OPLOG, new DocumentSum(1, rowBytes, 0), DocumentSum.NONE));
         }
-        return new AppliedState(entry.position(), time, catalog);
+        return new AppliedState(entry.position(), time, catalog, touched.prepared.undecided());
     }
 
     private static RawDocument document(Change put) {
@@ -218,7 +229,7 @@ public final class Applier implements ReplicatedState {
 
     @Override
     public void moveTo(LogPosition position) {
-        AppliedState moved = new AppliedState(position, current.time(), current.catalog());
+        AppliedState moved = new AppliedState(position, current.time(), current.catalog(), current.prepared());
         try (Batch batch = engine.batch()) {
             new Touched(batch).write(moved);
             next = moved;
@@ -235,13 +246,19 @@ public final class Applier implements ReplicatedState {
 
     @Override
     public void restore(Path folder) {
-        cuts.forgetAll();
+        history.clear();
+        current.prepared()
+                .forEach(transaction -> transaction
+                        .decided()
+                        .completeExceptionally(ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
+                                "The read was interrupted because this member was resynced. Retry the operation.")));
         // What is received counts from elsewhere.
         seen = Seen.NOTHING;
         engine.replaceBy(folder);
         AppliedState restored = stored(engine)
                 .orElseThrow(() -> new IllegalStateException("the state received from the primary holds no position"));
         totals.clear();
+        history.add(engine.read(), restored);
         next = restored;
         current = restored;
         clock.applied(new BsonTimestamp(restored.time()));
@@ -251,6 +268,7 @@ public final class Applier implements ReplicatedState {
     /** One batch being made, and what must be written once at its end. */
     private final class Touched {
         private final Batch batch;
+        private final PreparedTracker prepared = new PreparedTracker(current.prepared());
         private final Map<Integer, Totals> counters = new HashMap<>();
         private final Set<Integer> entries = new HashSet<>();
 

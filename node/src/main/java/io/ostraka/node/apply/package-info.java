@@ -4,7 +4,7 @@
  * <p><b>Way through.</b> The replica group gives entries to {@link io.ostraka.node.apply.Applier}, which turns their
  * Changes into one batch with the counters, the position and the cluster time, and publishes an
  * {@link io.ostraka.node.apply.AppliedState}. {@link io.ostraka.node.apply.Progress} wakes those who wait for it;
- * {@link io.ostraka.node.apply.Cuts} keeps states of the past for snapshot reads.
+ * {@link io.ostraka.node.apply.SnapshotHistory} keeps states of the past for snapshot reads.
  *
  * <p><b>Always.</b> The store never holds half a proposal, nor a position without its effects. Each proposal has one
  * cluster time, greater than all before. A snapshot and the AppliedState found for it belong together.

@@ -98,9 +98,9 @@ public final class NodeCommands {
         LocalCommands local = new LocalCommands(member, of -> documents(parts.on(of)));
         List<Command<?>> all = new ArrayList<>();
         // A direct snapshot read uses the member's current time.
-        SnapshotReads.Times now = (operation, _) -> {
+        SnapshotReads.Times now = operation -> {
             new SnapshotOpener(member).awaitConcern(operation);
-            return new BsonTimestamp(member.views().keepPresent());
+            return new BsonTimestamp(member.views().time());
         };
         for (Command<?> each : SnapshotReads.wrap(documents(parts), now)) {
             all.add(new LocalDatabaseSwitch(

@@ -2,7 +2,6 @@ package io.ostraka.node.crud;
 
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.UPDATED_TOO_LARGE;
-import static io.ostraka.core.error.ErrorCode.WOULD_CHANGE_OWNING_SHARD;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
@@ -35,8 +34,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.bson.BsonBoolean;
-import org.bson.BsonDocument;
 
 /**
  * Edits a few documents in one proposal: locks them in RecordId order, reads them again, evaluates, locks the keys they
@@ -363,14 +360,7 @@ final class EditGroup implements WaitingEdits.Candidate {
         return switch (DocumentOwnership.of(now, collection, keyAfter)) {
             case OWNED -> true;
             case BLOCKED -> false;
-            case UNOWNED ->
-                throw WOULD_CHANGE_OWNING_SHARD
-                        .because(
-                                "The new shard key value belongs to another shard, which is not supported. Insert the new"
-                                        + " document and delete the old one.")
-                        .with(new BsonDocument("preImage", before.toBson())
-                                .append("postImage", after.get().toBson())
-                                .append("shouldUpsert", BsonBoolean.FALSE));
+            case UNOWNED -> throw DocumentOwnership.wouldChangeOwningShard();
         };
     }
 

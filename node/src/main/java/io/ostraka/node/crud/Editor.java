@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.DUPLICATE_KEY;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -84,7 +85,8 @@ public final class Editor {
         Selection first = new Selection(selection.query().limited(1), selection.test(), selection.context());
         Optional<Transaction> transaction = transactions.of(operation);
         if (transaction.isPresent()) {
-            return new TransactionWriter(parts, transaction.get(), operation).one(namespace, first, edit, upsert);
+            return new TransactionWriter(parts, transaction.get(), operation)
+                    .one(namespace, first, edit, upsert, recorded.answer());
         }
         try (PresentView present = recorded.session().present(parts.views())) {
             return one(namespace, first, edit, upsert, recorded, present, operation);
@@ -120,6 +122,12 @@ public final class Editor {
                     return new EditOutcome(inserted.last().orElseThrow());
                 }
                 CommandException error = inserted.errors().getFirst().error();
+                if (error.code() == ErrorCode.STALE_CONFIG
+                        && operation.options().shardVersion().isPresent()) {
+                    parts.guard()
+                            .check(operation, namespace, parts.views().catalog().find(namespace));
+                    throw DocumentOwnership.wouldChangeOwningShard();
+                }
                 if (error.code() != DUPLICATE_KEY) {
                     throw error;
                 }

@@ -16,7 +16,7 @@ import org.bson.BsonBinary;
 public final class LockRecord {
     private LockRecord() {}
 
-    /** What a set holds, sessions aside. */
+    /** Encodes a transaction's locks. An internal transaction also holds the session of its retryable write. */
     public static RawDocument of(LockSet locks) {
         RawBuilder builder = new RawBuilder(64 * locks.held().size() + 128).openArray("collections");
         int at = 0;
@@ -29,10 +29,8 @@ public final class LockRecord {
         builder.close().openArray("held");
         at = 0;
         for (Resource each : locks.held()) {
-            if (!(each instanceof Resource.Session)) {
-                put(builder.openDocument(Integer.toString(at++)), each, locks);
-                builder.close();
-            }
+            put(builder.openDocument(Integer.toString(at++)), each, locks);
+            builder.close();
         }
         return builder.close().build();
     }
@@ -50,7 +48,7 @@ public final class LockRecord {
                 builder.close();
             }
             case Resource.Key(var index, var key) -> builder.put("i", index).put("key", new BsonBinary(key));
-            case Resource.Session _ -> throw new IllegalArgumentException("a session is not held by its transaction");
+            case Resource.Session(var lsid) -> builder.put("session", lsid);
         }
     }
 
@@ -73,6 +71,11 @@ public final class LockRecord {
     }
 
     private static void take(LockSet locks, RawDocument told) {
+        RawCursor session = told.find("session");
+        if (session != null) {
+            locks.retake(new Resource.Session(session.document().compact()), List.of());
+            return;
+        }
         RawCursor index = told.find("i");
         if (index != null) {
             locks.retake(new Resource.Key(index.int32(), binary(told.find("key"))), List.of());

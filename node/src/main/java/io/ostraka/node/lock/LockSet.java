@@ -263,13 +263,9 @@ public final class LockSet implements AutoCloseable {
         held.add(resource);
     }
 
-    /**
-     * From now on nobody knows how long these are held: they are those of a prepared transaction. Whoever drains a range does
-     * not wait for them.
-     */
+    /** Marks these as the locks of a prepared transaction. */
     public void keep() {
         prepared = true;
-        tables.released();
     }
 
     boolean isPrepared() {

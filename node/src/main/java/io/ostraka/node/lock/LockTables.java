@@ -2,15 +2,16 @@ package io.ostraka.node.lock;
 
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 import static io.ostraka.core.error.ErrorCode.LOCK_TIMEOUT;
-import static io.ostraka.core.error.ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.replication.Leadership;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -118,21 +119,13 @@ public final class LockTables {
      * called must see what the caller made visible before.
      *
      * @param collection its ident
-     * @throws CommandException 267 at once where a prepared transaction has one: nobody here knows for how long
      */
     public void drain(int collection, KeyRange range, Operation operation) {
         while (true) {
             CompletableFuture<Void> released = new CompletableFuture<>();
             drainers.add(released);
             try {
-                boolean held = exclusive.anyHeld((resource, set) -> {
-                    boolean isIn = isIn(resource, set, collection, range);
-                    if (isIn && set.isPrepared()) {
-                        throw PREPARED_TRANSACTION_IN_PROGRESS.because(
-                                "Cannot migrate the range until a prepared transaction that modified it commits or aborts");
-                    }
-                    return isIn;
-                });
+                boolean held = exclusive.anyHeld((resource, set) -> isIn(resource, set, collection, range));
                 if (!held) {
                     return;
                 }
@@ -160,9 +153,16 @@ public final class LockTables {
         }
     }
 
-    /** Whether a prepared transaction has locked a document of a range. */
-    public boolean isHeldPrepared(int collection, KeyRange range) {
-        return exclusive.anyHeld((resource, set) -> set.isPrepared() && isIn(resource, set, collection, range));
+    /** Returns the locks of the prepared transactions that hold a document in a range. */
+    public Set<LockSet> preparedIn(int collection, KeyRange range) {
+        Set<LockSet> found = new HashSet<>();
+        var _ = exclusive.anyHeld((resource, set) -> {
+            if (set.isPrepared() && isIn(resource, set, collection, range)) {
+                found.add(set);
+            }
+            return false;
+        });
+        return found;
     }
 
     private static boolean isIn(Resource resource, LockSet set, int collection, KeyRange range) {

@@ -257,7 +257,7 @@ public final class Member implements AutoCloseable {
     public void runMaintenance() {
         long now = settings.clock().nanos();
         transactions().expire(now);
-        applier.cuts().expire(now);
+        applier.history().expire(now);
         int unused = engine.releaseIdleIterators();
         folder.raiseFormat(formatVersion());
     }

@@ -2,6 +2,7 @@ package io.ostraka.node.prepared;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.lock.LockRecord;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.lock.LockTables;
@@ -29,11 +30,12 @@ public final class PreparedLocks {
     public PreparedLocks(LockTables tables, View view) {
         this.tables = tables;
         int highest = view.catalog().highestIdent();
-        for (PreparedRecord record : PreparedRows.undecided(view)) {
-            LockSet locks = LockRecord.take(tables, PreparedRows.locks(view, record));
+        for (PreparedTransaction transaction : view.prepared()) {
+            PreparedRecord record = PreparedRecord.read(view, transaction);
+            LockSet locks = LockRecord.take(tables, record.locks());
             locks.eachDocument((collection, id) -> highestRecords.merge(collection, id.number(), Math::max));
             highest = Math.max(highest, record.highestIdent());
-            add(record.lsid(), record.number(), locks);
+            add(transaction.id().lsid(), transaction.id().number(), locks);
         }
         highestIdent = highest;
         tables.leadership().whenOver(this::over);

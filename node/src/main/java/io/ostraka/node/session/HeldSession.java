@@ -24,7 +24,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.bson.BsonDocument;
@@ -147,12 +149,12 @@ public final class HeldSession implements AutoCloseable {
     }
 
     /** For the rows of a statement. */
-    Optional<OplogRow.Statement> statement(int number) {
+    public Optional<OplogRow.Statement> statement(int number) {
         return Optional.of(new OplogRow.Statement(record.lsid(), record.number(), number));
     }
 
     /** The statement changes something in the proposal being evaluated. */
-    void did(int statement, RawDocument answer) {
+    public void did(int statement, RawDocument answer) {
         fresh.put(statement, answer.compact());
     }
 
@@ -263,5 +265,16 @@ public final class HeldSession implements AutoCloseable {
             present.close();
             release();
         }
+    }
+
+    /** Whether any of these statements has run. */
+    public boolean hasRunAny(List<Integer> statements) {
+        NavigableSet<Integer> sorted = new TreeSet<>(statements);
+        List<SessionRecord.Run> runs = record.parts() == 0
+                ? record.runs()
+                : record.whole(older(parts, record)).runs();
+        return runs.stream()
+                .anyMatch(run -> !sorted.subSet(run.first(), true, run.first() + run.count() - 1, true)
+                        .isEmpty());
     }
 }

@@ -5,7 +5,10 @@ import static io.ostraka.core.error.ErrorCode.TRANSACTION_TOO_OLD;
 import static io.ostraka.node.write.ReservedCollections.TRANSACTIONS;
 import static io.ostraka.node.write.ReservedCollections.TRANSACTION_PARTS;
 
+import io.ostraka.command.transaction.RouterTimestamp;
+import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -22,8 +25,6 @@ import io.ostraka.node.write.SessionRecord;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteParts;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -86,6 +87,9 @@ public final class SessionWriter {
      * @throws io.ostraka.core.error.CommandException 225 as {@link #hold}
      */
     public boolean hasRun(RawDocument lsid, long number, int statement, Operation operation) {
+        RouterTimestamp.ATTEMPT
+                .of(operation)
+                .ifPresent(attempt -> parts.terms().current().attempts().announce(lsid.compact(), attempt));
         try (HeldSession session = hold(lsid.compact(), number, operation)) {
             return session.first(statement).isPresent();
         }
@@ -94,7 +98,18 @@ public final class SessionWriter {
     private HeldSession hold(RawDocument lsid, long number, Operation operation) {
         prepare(operation);
         Term term = parts.terms().current();
-        LockSet lock = term.prepared().session(lsid, number, operation);
+        return load(term, term.prepared().session(lsid, number, operation), lsid, number, operation);
+    }
+
+    /** Locks a retryable write's session for an internal transaction, without waiting. The lock joins {@code locks}. */
+    public HeldSession holdInTransaction(Term term, LockSet locks, TransactionId write, Operation operation) {
+        if (!locks.trySession(write.lsid())) {
+            throw ErrorCode.WRITE_CONFLICT.because("Another attempt of this retryable write is running");
+        }
+        return load(term, term.locks().begin(), write.lsid(), write.number(), operation);
+    }
+
+    private HeldSession load(Term term, LockSet lock, RawDocument lsid, long number, Operation operation) {
         PresentView present = new PresentView(parts.views());
         boolean held = false;
         try {
@@ -114,6 +129,9 @@ public final class SessionWriter {
                 throw INCOMPLETE_TRANSACTION_HISTORY.because(
                         "txnNumber %d of this session belongs to a transaction that has been committed", number);
             }
+            RouterTimestamp.ATTEMPT
+                    .of(operation)
+                    .ifPresent(attempt -> term.attempts().check(lsid, attempt));
             parts.retryableWrites().started(lsid, number);
             held = true;
             return new HeldSession(parts, term, lock, present, collection, stored, record);
@@ -187,15 +205,27 @@ public final class SessionWriter {
         }
         prepare(operation);
         Map<RawDocument, SessionRecord> last = new LinkedHashMap<>();
-        records.stream().sorted(BY_LSID).forEach(record -> last.merge(record.lsid(), record, SessionWriter::united));
+        records.forEach(record -> last.merge(record.lsid(), record, SessionWriter::united));
+        List<SessionRecord> remaining = List.copyOf(last.values());
+        while (!remaining.isEmpty()) {
+            remaining = mergeUnlessBusy(remaining, operation);
+        }
+    }
+
+    /** Waits only for the first session: a transaction can hold one session while it needs another. Returns those skipped. */
+    private List<SessionRecord> mergeUnlessBusy(List<SessionRecord> records, Operation operation) {
         Term term = parts.terms().current();
         LockSet locks = term.locks().begin();
         boolean proposed = false;
         try {
-            last.keySet().forEach(lsid -> locks.session(lsid, operation));
+            locks.session(records.getFirst().lsid(), operation);
+            List<SessionRecord> locked = new ArrayList<>(List.of(records.getFirst()));
+            List<SessionRecord> busy = new ArrayList<>();
+            records.subList(1, records.size())
+                    .forEach(record -> (locks.trySession(record.lsid()) ? locked : busy).add(record));
             CollectionEntry collection = parts.views().catalog().get(TRANSACTIONS);
             ChangeList changes = parts.changes();
-            for (SessionRecord record : last.values()) {
+            for (SessionRecord record : locked) {
                 forgetCached(term, record.lsid());
                 Optional<SessionCache.Stored> stored = stored(collection, record.lsid());
                 Optional<SessionRecord> own =
@@ -207,15 +237,13 @@ public final class SessionWriter {
             }
             proposed = true;
             parts.proposer().propose(locks, changes, operation);
+            return busy;
         } finally {
             if (!proposed) {
                 locks.close();
             }
         }
     }
-
-    private static final Comparator<SessionRecord> BY_LSID =
-            Comparator.comparing(record -> record.lsid().toByteArray(), Arrays::compareUnsigned);
 
     private static SessionRecord united(SessionRecord mine, SessionRecord other) {
         if (mine.number() != other.number()) {

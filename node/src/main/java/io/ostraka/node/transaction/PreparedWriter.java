@@ -1,15 +1,19 @@
 package io.ostraka.node.transaction;
 
-import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
-import static io.ostraka.core.error.ErrorCode.NO_SUCH_TRANSACTION;
-import static io.ostraka.core.error.ErrorCode.WRITE_CONFLICT;
-
+import io.ostraka.command.transaction.TransactionId;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.change.Proposal;
+import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.lock.LockRecord;
-import io.ostraka.node.prepared.PreparedLocks;
 import io.ostraka.node.prepared.PreparedRecord;
 import io.ostraka.node.prepared.PreparedRows;
 import io.ostraka.node.session.SessionWriter;
@@ -17,115 +21,203 @@ import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentOwnership;
 import io.ostraka.node.write.Term;
+import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
+import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.Rows;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
+import org.bson.BsonBinary;
+import org.bson.BsonDateTime;
+import org.bson.BsonInt32;
 import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
-/**
- * Evaluates one shard's part of a commit in two phases. What is prepared survives its leader: changes and locks are rows, and
- * only a decision ends it. The caller holds the session.
- */
+/** Builds a participant's writes in two-phase commit. The caller holds the transaction's session. */
+@NullMarked
 public final class PreparedWriter {
+    /** The size of one stored part, well below the document size limit. */
+    private static final int PART_BYTES = 4 << 20;
+
     private final WriteParts parts;
+    /** Lets the next batch of expired outcomes skip the tombstones of the previous ones. */
+    private Optional<byte[]> resumeKey = Optional.empty();
 
     public PreparedWriter(WriteParts parts) {
         this.parts = parts;
     }
 
-    /** Makes the collections where they are missing. Before any lock. */
-    void makeCollections(Operation operation) {
+    /** Creates the missing collections. Call it before taking any lock. */
+    void createCollections(Operation operation) {
         for (Namespace namespace : PreparedRows.ALL) {
             if (parts.views().catalog().find(namespace).isEmpty()) {
-                Operation own = Operation.ofProcess("transactions", namespace.database(), operation.deadline());
-                boolean unused = new CollectionWriter(parts).createImplicitly(namespace, own);
+                var _ = new CollectionWriter(parts)
+                        .createImplicitly(
+                                namespace,
+                                Operation.ofProcess("transactions", namespace.database(), operation.deadline()));
             }
         }
     }
 
-    /**
-     * What stores a transaction with its locks.
-     *
-     * @throws io.ostraka.core.error.CommandException 112 where a document of it is being handed over to another shard
-     */
-    ChangeList preparing(Term term, Transaction transaction) {
-        checkPlacement(transaction);
+    /** Stores a transaction with its locks. Throws WriteConflict if one of its documents is in a critical section. */
+    ChangeList prepare(Transaction transaction, Optional<ShardId> coordinator) {
+        checkOwnership(transaction);
+        Term term = transaction.term();
         ChangeList changes = parts.changes();
-        PreparedChanges.add(parts, term, transaction, LockRecord.of(transaction.locks()), changes);
+        RawDocument id = transaction.id().toRaw();
+        RawBuilder record = new RawBuilder(2_048)
+                .put("_id", id)
+                .put("highestIdent", term.highestIdent())
+                .put(
+                        PreparedRows.LOCKS,
+                        store(
+                                term,
+                                id,
+                                PreparedRows.LOCKS,
+                                LockRecord.of(transaction.locks()).toByteArray(),
+                                changes))
+                .put(
+                        PreparedRows.CHANGES,
+                        store(
+                                term,
+                                id,
+                                PreparedRows.CHANGES,
+                                ProposalCodec.encode(
+                                        new Proposal(0, transaction.changes().build())),
+                                changes));
+        coordinator.ifPresent(shard -> record.put("coordinator", shard.name()));
+        record.openDocument("written");
+        transaction.written().forEach((namespace, uuid) -> record.put(namespace.toString(), new BsonBinary(uuid)));
+        var _ = insertStamped(term, PreparedRows.PREPARED, record.close(), "prepareTime", changes);
         return changes;
     }
 
-    /** A move that blocks a range would have to step back for it. */
-    private void checkPlacement(Transaction transaction) {
-        boolean leaves = transaction.locks().anyShardKey((ident, key) -> {
+    private BsonValue store(Term term, RawDocument id, String field, byte[] bytes, ChangeList changes) {
+        if (bytes.length <= PART_BYTES) {
+            return new BsonBinary(bytes);
+        }
+        int count = 0;
+        for (int from = 0; from < bytes.length; from += PART_BYTES) {
+            byte[] part = Arrays.copyOfRange(bytes, from, Math.min(bytes.length, from + PART_BYTES));
+            insert(
+                    term,
+                    PreparedRows.PARTS,
+                    new RawBuilder(part.length + 256)
+                            .put("_id", PreparedRows.partId(id, field, count++))
+                            .put("b", new BsonBinary(part))
+                            .build(),
+                    changes);
+        }
+        return new BsonInt32(count);
+    }
+
+    private void checkOwnership(Transaction transaction) {
+        boolean migrating = transaction.locks().anyShardKey((ident, key) -> {
             Optional<CollectionEntry> known = transaction.view().catalog().byIdent(ident);
             CollectionEntry now =
                     parts.views().catalog().byIdent(ident).or(() -> known).orElseThrow();
             return DocumentOwnership.of(now, known.orElse(now), Optional.of(key)) != DocumentOwnership.OWNED;
         });
-        if (leaves) {
-            throw WRITE_CONFLICT.because(
+        if (migrating) {
+            throw ErrorCode.WRITE_CONFLICT.because(
                     "A document in the transaction is being migrated to another shard. Retry the transaction.");
         }
     }
 
-    /** The time of a transaction's preparation. */
-    BsonTimestamp time(PreparedLocks.Held held) {
-        try (View view = parts.views().open()) {
-            return record(view, held).time();
-        }
+    /** Returns a prepared transaction, or throws NoSuchTransaction. */
+    PreparedTransaction find(TransactionId id) {
+        return parts.views().prepared().stream()
+                .filter(transaction -> transaction.id().equals(id))
+                .findFirst()
+                .orElseThrow(id::notFound);
     }
 
-    private static PreparedRecord record(View view, PreparedLocks.Held held) {
-        return PreparedRows.undecided(view, held.lsid(), held.number())
-                .orElseThrow(() -> NO_SUCH_TRANSACTION.because("The transaction has already committed or aborted"));
-    }
-
-    /**
-     * What applies a prepared one, at this cluster time or later.
-     *
-     * @throws io.ostraka.core.error.CommandException 72 for a time before its preparation
-     */
-    ChangeList committing(Term term, PreparedLocks.Held held, BsonTimestamp time) {
+    /** Replaces a prepared transaction by its outcome. A commit is applied after its commit time. */
+    ChangeList decide(Term term, TransactionId id, Optional<BsonTimestamp> commitTime) {
         ChangeList changes = parts.changes();
+        PreparedTransaction transaction = find(id);
+        BsonTimestamp prepareTime = new BsonTimestamp(transaction.time());
         try (View view = parts.views().open()) {
-            PreparedRecord record = record(view, held);
-            if (Long.compareUnsigned(time.getValue(), record.time().getValue()) < 0) {
-                throw INVALID_OPTIONS.because(
-                        "'commitTimestamp' %s must not be less than the 'prepareTimestamp' %s", time, record.time());
+            PreparedRecord record = PreparedRecord.read(view, transaction);
+            commitTime.ifPresent(time -> {
+                if (time.compareTo(prepareTime) < 0) {
+                    throw ErrorCode.INVALID_OPTIONS.because(
+                            "'commitTimestamp' %s must not be less than the 'prepareTimestamp' %s", time, prepareTime);
+                }
+                changes.again(record.changes());
+                new SessionWriter(parts).commit(term, id.lsid(), id.number(), Set.of(), changes);
+                parts.proposer().atLeast(new BsonTimestamp(time.getValue() + 1));
+            });
+            delete(PreparedRows.PREPARED, transaction.record(), record.document(), changes);
+            for (String field : List.of(PreparedRows.LOCKS, PreparedRows.CHANGES)) {
+                record.parts(field).forEach(part -> delete(PreparedRows.PARTS, part.id(), part.document(), changes));
             }
-            changes.again(PreparedRows.changes(view, record));
-            Set<UUID> collections = Set.copyOf(record.written().values());
-            new SessionWriter(parts).commit(term, held.lsid(), held.number(), collections, changes);
-            PreparedChanges.decide(parts, term, view, record, new PreparedRows.Decision(true, time), changes);
         }
-        parts.proposer().atLeast(time);
+        insert(
+                term,
+                PreparedRows.DECIDED,
+                new RawBuilder(160)
+                        .put("_id", id.toRaw())
+                        .put("committed", commitTime.isPresent())
+                        .put("at", new BsonDateTime(parts.clock().wallMillis()))
+                        .put("time", commitTime.orElse(prepareTime))
+                        .build(),
+                changes);
         return changes;
     }
 
-    /**
-     * Forgets some decisions that were made before a wall time.
-     *
-     * @return how many; 0 when there are no more
-     */
+    /** Deletes one batch of the outcomes recorded before a wall-clock time, and returns their number. */
     public int forgetDecisions(long before, Operation operation) {
+        Term term = parts.terms().current();
         ChangeList changes = parts.changes();
-        int forgotten;
+        int count = 0;
         try (View view = parts.views().open()) {
-            forgotten = PreparedChanges.forget(parts, view, before, changes);
+            Optional<CollectionEntry> collection = view.find(PreparedRows.DECIDED);
+            if (collection.isEmpty()) {
+                return 0;
+            }
+            try (Rows rows = view.records(collection.get())) {
+                for (boolean valid = rows.seek(resumeKey.orElseGet(
+                                new RecordStore(collection.get().ident())::start));
+                        valid && count < WriteLimits.PROPOSAL_DOCUMENTS;
+                        valid = rows.next()) {
+                    RawDocument outcome = RawDocument.of(rows.value());
+                    if (outcome.find("at").int64() >= before) {
+                        break;
+                    }
+                    delete(PreparedRows.DECIDED, RecordStore.recordId(rows.key()), outcome, changes);
+                    resumeKey = Optional.of(rows.key());
+                    count++;
+                }
+            }
         }
-        parts.proposer().propose(parts.terms().current().locks().begin(), changes, operation);
-        return forgotten;
+        parts.proposer().propose(term.locks().begin(), changes, operation);
+        return count;
     }
 
-    /** What forgets a prepared one. */
-    ChangeList aborting(Term term, PreparedLocks.Held held) {
-        ChangeList changes = parts.changes();
-        try (View view = parts.views().open()) {
-            PreparedRecord record = record(view, held);
-            PreparedChanges.decide(parts, term, view, record, new PreparedRows.Decision(false, record.time()), changes);
-        }
-        return changes;
+    /** Inserts a document whose last field becomes the cluster time of the write. */
+    RecordId insertStamped(Term term, Namespace namespace, RawBuilder fields, String timeField, ChangeList changes) {
+        CollectionEntry collection = parts.views().catalog().get(namespace);
+        RawDocument document = fields.put(timeField, new BsonTimestamp(0)).build();
+        RecordId record = term.nextRecord(collection);
+        changes.bookStamped(collection, record, document, parts.indexer().keys(collection, document));
+        return record;
+    }
+
+    private void insert(Term term, Namespace namespace, RawDocument document, ChangeList changes) {
+        CollectionEntry collection = parts.views().catalog().get(namespace);
+        changes.book(
+                collection,
+                term.nextRecord(collection),
+                document,
+                parts.indexer().keys(collection, document));
+    }
+
+    void delete(Namespace namespace, RecordId record, RawDocument document, ChangeList changes) {
+        CollectionEntry collection = parts.views().catalog().get(namespace);
+        changes.unbook(collection, record, document, parts.indexer().keys(collection, document));
     }
 }

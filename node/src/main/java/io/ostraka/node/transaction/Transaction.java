@@ -1,14 +1,21 @@
 package io.ostraka.node.transaction;
 
+import io.ostraka.command.transaction.ParticipantOptions;
+import io.ostraka.command.transaction.ParticipantReply;
+import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.change.Change;
+import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.prepared.PreparedReads;
 import io.ostraka.node.view.LaidChanges;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
@@ -16,67 +23,114 @@ import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.storage.Overlay;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * A client's multi-document transaction: one View, what it has written laid over it, and the locks of that, all held to its
- * end. Its statements run one at a time, under their session's lock.
+ * A transaction on one member: a snapshot overlaid with its changes, and their locks. Its statements run one at a time
+ * under the session's lock.
  */
+@NullMarked
 public final class Transaction {
     enum State {
         IN_PROGRESS,
-        /** No statement can be added; whether it is committed is decided elsewhere, and found in {@link io.ostraka.node.prepared.PreparedLocks}. */
+        /** Only its coordinator can end it. */
         PREPARED,
-        /** Proposed; what became of it stands in the session's record once the session is free. */
+        /** The commit is proposed; the session record will show its outcome. */
         COMMITTING,
         COMMITTED,
         ABORTED
     }
 
-    /** A document of a collection, by its ident. */
-    private record Touched(int collection, RecordId id) {}
+    /**
+     * The state that a transaction reads.
+     *
+     * @param undecided the prepared transactions that may yet commit at or before {@code time}
+     */
+    public record Snapshot(View view, long time, List<PreparedTransaction> undecided) {}
 
-    private final RawDocument lsid;
-    private final long number;
+    /** What a session remembers of its latest transaction. It outlives the transaction's data. */
+    static final class Status {
+        final long number;
+        volatile State state = State.IN_PROGRESS;
+        volatile boolean abortedByClient;
+
+        Status(long number) {
+            this.number = number;
+        }
+    }
+
+    private record DocumentId(int collection, RecordId id) {}
+
+    private final TransactionId id;
+    private final Status status;
+    private final Optional<ParticipantOptions> routing;
     private final Term term;
     private final LockSet locks;
     private final long startedNanos;
+    private final long snapshotTime;
+    private final PreparedReads preparedReads;
+    private final List<PreparedTransaction> undecided;
     private final ChangeList changes;
     private final Overlay overlay = new Overlay();
     private final Set<Namespace> locked = new HashSet<>();
     private final Set<Namespace> created = new HashSet<>();
-    private final Set<Touched> touched = new HashSet<>();
+    private final Set<DocumentId> touched = new HashSet<>();
     private final Set<UUID> collections = new HashSet<>();
     private final MemoryBudget.Reservation memory = MemoryBudget.HEAP.open(MemoryBudget.Use.RETAINED);
     private View view;
-    private int laid;
+    private int overlaid;
+    private volatile long activeNanos;
     private boolean failed;
-    private volatile State state = State.IN_PROGRESS;
-    private volatile boolean byClient;
+    private Optional<RawDocument> relocated = Optional.empty();
 
-    /** @param opening opens what its statements see, under what they write */
-    Transaction(WriteParts parts, RawDocument lsid, long number, Term term, Function<Overlay, View> opening) {
-        view = opening.apply(overlay); // may wait for its time, and fail, so before anything is held
-        this.lsid = lsid;
-        this.number = number;
+    Transaction(WriteParts parts, Term term, Snapshot snapshot, Operation operation) {
         this.term = term;
+        id = TransactionId.of(operation);
+        status = new Status(id.number());
+        routing = ParticipantOptions.of(operation);
+        view = snapshot.view().under(overlay, snapshot.view().catalog());
+        snapshotTime = snapshot.time();
+        undecided = new ArrayList<>(snapshot.undecided());
+        preparedReads = new PreparedReads(parts.views());
         startedNanos = parts.clock().nanos();
         changes = parts.changes();
+        activeNanos = startedNanos;
         locks = term.locks().begin();
+        if (!isInternal()) {
+            changes.under(
+                    Optional.of(new OplogRow.Statement(id.lsid(), id.number(), OplogRow.Statement.OF_TRANSACTION)));
+        }
+    }
+
+    TransactionId id() {
+        return id;
     }
 
     RawDocument lsid() {
-        return lsid;
+        return id.lsid();
     }
 
     long number() {
-        return number;
+        return id.number();
+    }
+
+    /** Present if a router started this transaction. */
+    Optional<ParticipantOptions> routing() {
+        return routing;
+    }
+
+    boolean isInternal() {
+        return routing.filter(ParticipantOptions::isInternal).isPresent();
     }
 
     Term term() {
@@ -91,39 +145,54 @@ public final class Transaction {
         return startedNanos;
     }
 
+    /** When the last statement ended. */
+    long activeNanos() {
+        return activeNanos;
+    }
+
+    void markActive(long nanos) {
+        activeNanos = nanos;
+    }
+
+    long snapshotTime() {
+        return snapshotTime;
+    }
+
     ChangeList changes() {
         return changes;
     }
 
-    /** What its statements see. */
+    /** The snapshot, for collections that {@link #viewOf} has completed. */
     View view() {
         return view;
     }
 
-    State state() {
-        return state;
+    /** Returns the snapshot once the prepared transactions that wrote the given collections are decided. */
+    View viewOf(Predicate<Namespace> namespaces, Operation operation) {
+        for (Iterator<PreparedTransaction> pending = undecided.iterator(); pending.hasNext(); ) {
+            PreparedTransaction prepared = pending.next();
+            if (prepared.wroteAny(namespaces)) {
+                overlay(preparedReads.visibleChanges(view, prepared, snapshotTime, operation));
+                pending.remove();
+            }
+        }
+        return view;
     }
 
-    void become(State next) {
-        state = next;
-        memory.close();
+    Status status() {
+        return status;
     }
 
-    /** Whether its client has aborted it. */
-    boolean isAbortedByClient() {
-        return state == State.ABORTED && byClient;
-    }
-
-    /** The collection's lock has been taken; false if it was before. */
-    boolean locks(Namespace namespace) {
+    /** Records that a collection is locked. Returns false if it already was. */
+    boolean markLocked(Namespace namespace) {
         return locked.add(namespace);
     }
 
-    /** The collections it may have written to. */
+    /** The collections that the transaction may have written. */
     Map<Namespace, UUID> written() {
         Map<Namespace, UUID> all = new HashMap<>();
-        for (Namespace each : locked) {
-            view.catalog().find(each).ifPresent(entry -> all.put(each, entry.uuid()));
+        for (Namespace namespace : locked) {
+            view.catalog().find(namespace).ifPresent(entry -> all.put(namespace, entry.uuid()));
         }
         return all;
     }
@@ -132,7 +201,7 @@ public final class Transaction {
         return locked.contains(namespace);
     }
 
-    void creates(Namespace namespace) {
+    void markCreated(Namespace namespace) {
         created.add(namespace);
     }
 
@@ -140,16 +209,16 @@ public final class Transaction {
         return created.contains(namespace);
     }
 
-    /** The document is locked and known not to have changed since the View. */
-    void touches(int collection, RecordId id) {
-        touched.add(new Touched(collection, id));
+    /** Records that a document is locked and unchanged since the snapshot. */
+    void markTouched(int collection, RecordId record) {
+        touched.add(new DocumentId(collection, record));
     }
 
-    boolean hasTouched(int collection, RecordId id) {
-        return touched.contains(new Touched(collection, id));
+    boolean hasTouched(int collection, RecordId record) {
+        return touched.contains(new DocumentId(collection, record));
     }
 
-    void changes(UUID collection) {
+    void markChanged(UUID collection) {
         collections.add(collection);
     }
 
@@ -157,7 +226,7 @@ public final class Transaction {
         return collections;
     }
 
-    /** A statement was answered with errors: nothing of the transaction will stand. */
+    /** Aborts the transaction at the end of the current statement. */
     void fail() {
         failed = true;
     }
@@ -166,47 +235,54 @@ public final class Transaction {
         return failed;
     }
 
-    /** Lets later reads see what was added to the changes since the last call. */
-    void lay() {
+    /** Hands a document to the router, which inserts it on another shard. */
+    void relocate(RawDocument document) {
+        relocated = Optional.of(document);
+    }
+
+    /** Whether the current command must stop, because later statements have to see the relocated document. */
+    public boolean hasRelocated() {
+        return relocated.isPresent();
+    }
+
+    /** Adds the status that a router needs to a statement's reply. */
+    RawDocument reply(RawDocument reply, boolean canPrepare) {
+        ParticipantReply participant = new ParticipantReply(snapshotTime, !changes.isEmpty(), canPrepare, relocated);
+        relocated = Optional.empty();
+        return routing.isPresent() ? participant.addTo(reply) : reply;
+    }
+
+    /** Makes the changes since the previous call visible to the transaction's reads. */
+    void publishChanges() {
         List<Change> all = changes.soFar();
-        Catalog catalog = LaidChanges.lay(all.subList(laid, all.size()), overlay, view.catalog());
-        laid = all.size();
-        if (catalog != view.catalog()) {
-            view = view.with(catalog);
-        }
+        overlay(all.subList(overlaid, all.size()));
+        overlaid = all.size();
         WriteLimits.checkTransaction(changes.bytes());
         reserve(changes.bytes());
     }
 
-    /** Changes are held twice: for the commit, and in the overlay that the transaction reads. */
+    private void overlay(List<Change> added) {
+        Catalog catalog = LaidChanges.lay(added, overlay, view.catalog());
+        if (!catalog.equals(view.catalog())) {
+            view = view.with(catalog);
+        }
+    }
+
+    /** Changes are held twice: for the commit, and in the overlay. */
     private synchronized void reserve(long bytes) {
-        if (state == State.IN_PROGRESS
+        if (status.state == State.IN_PROGRESS
                 && bytes > RequestMemory.EXEMPT_BYTES
                 && !memory.growTo(2 * bytes, Clock.SYSTEM, 0, () -> {})) {
             throw RequestMemory.exhausted("hold a transaction", bytes).labelled("TransientTransactionError");
         }
     }
 
-    /** Its statements are over, and its locks stay until somebody decides. */
-    synchronized void prepare() {
-        state = State.PREPARED;
+    /** Releases the snapshot, and the locks too if the new state is final. */
+    synchronized void moveTo(State next) {
+        status.state = next;
         view.close();
         memory.close();
-    }
-
-    /** It could not be prepared: lets go of everything. */
-    void unprepare() {
-        state = State.ABORTED;
-        locks.close();
-    }
-
-    /** Lets go of everything. Nothing of it will ever be seen. */
-    synchronized void abort(boolean asked) {
-        if (state == State.IN_PROGRESS) {
-            byClient = asked;
-            state = State.ABORTED;
-            view.close();
-            memory.close();
+        if (next == State.COMMITTED || next == State.ABORTED) {
             locks.close();
         }
     }

@@ -1,22 +1,23 @@
 package io.ostraka.node.transaction;
 
-import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
-import static io.ostraka.core.error.ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS;
-import static io.ostraka.core.error.ErrorCode.TRANSACTION_COMMITTED;
-
+import io.ostraka.command.transaction.CommitRequests.DecisionRequest;
+import io.ostraka.command.transaction.ParticipantOptions;
+import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.lock.LockSet;
+import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.prepared.PreparedLocks;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.write.ChangeList;
-import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteParts;
-import io.ostraka.replication.Fate;
 import java.util.Optional;
+import java.util.Set;
 import org.bson.BsonTimestamp;
+import org.jspecify.annotations.NullMarked;
 
-/** How clients' transactions end. Everything here may be asked again, and answers the same. Safe for many threads. */
+/** Prepares, commits and aborts the transactions of one member. All methods are idempotent. Thread-safe. */
+@NullMarked
 public final class TransactionEnds {
     private final WriteParts parts;
     private final Transactions transactions;
@@ -30,185 +31,141 @@ public final class TransactionEnds {
         writer = new PreparedWriter(parts);
     }
 
-    /**
-     * Prepares: whatever happens to this member, the transaction can be committed and can be aborted until somebody who knows
-     * of all its parts decides.
-     *
-     * @return the cluster time it has been prepared at
-     * @throws CommandException as {@link #commit}; 112 where a document of it is about to go to another shard
-     */
-    public BsonTimestamp prepare(Operation operation) {
-        writer.makeCollections(operation);
-        Term term = parts.terms().current();
-        LockSet session = session(term, operation);
-        boolean handedOn = false;
-        try {
-            if (held(term, operation).isEmpty()) {
-                Transaction transaction = transactions.goOn(sessions, operation);
-                ChangeList changes = preparing(term, transaction);
-                transactions.prepare(transaction);
-                handedOn = true;
-                parts.proposer()
-                        .propose(
-                                session, changes, operation, fate -> settle(transaction, fate instanceof Fate.Applied));
+    /** Returns the coordinator's side of two-phase commit. */
+    public CommitDecisions decisions() {
+        return new CommitDecisions(parts, transactions, this);
+    }
+
+    /** Makes a transaction durable until it is decided, and returns its prepare time. */
+    public BsonTimestamp prepare(Optional<ShardId> coordinator, Operation operation) {
+        writer.createCollections(operation);
+        TransactionId id = TransactionId.of(operation);
+        try (LockedSession session = new LockedSession(parts, id, operation)) {
+            if (session.prepared().isEmpty()) {
+                Transaction transaction = transactions.resume(sessions, id);
+                ChangeList changes;
+                try {
+                    changes = writer.prepare(transaction, coordinator);
+                } catch (CommandException error) {
+                    transactions.end(transaction, false);
+                    throw error;
+                }
+                transactions.close(transaction, Transaction.State.PREPARED);
+                session.propose(changes, applied -> {
+                    if (applied) {
+                        transaction.term().prepared().add(id.lsid(), id.number(), transaction.locks());
+                        transactions.counters().prepared();
+                    } else {
+                        transaction.moveTo(Transaction.State.ABORTED);
+                        transactions.counters().aborted();
+                    }
+                });
             }
-        } finally {
-            if (!handedOn) {
-                session.close();
-            }
         }
-        return held(term, operation)
-                .map(writer::time)
-                .orElseThrow(() -> Transactions.none(Transactions.number(operation)));
-    }
-
-    private ChangeList preparing(Term term, Transaction transaction) {
-        try {
-            return writer.preparing(term, transaction);
-        } catch (CommandException refused) {
-            transactions.end(transaction, false);
-            throw refused;
-        }
-    }
-
-    /** Its preparation has come to its fate. */
-    private void settle(Transaction transaction, boolean applied) {
-        if (applied) {
-            transaction.term().prepared().add(transaction.lsid(), transaction.number(), transaction.locks());
-            transactions.counters().prepared();
-        } else {
-            transaction.unprepare();
-            transactions.counters().aborted();
-        }
-    }
-
-    private static LockSet session(Term term, Operation operation) {
-        return term.locks().begin().session(Transactions.lsid(operation), operation);
-    }
-
-    private static Optional<PreparedLocks.Held> held(Term term, Operation operation) {
-        return term.prepared().find(Transactions.lsid(operation), Transactions.number(operation));
+        return new BsonTimestamp(writer.find(id).time());
     }
 
     /**
-     * Commits: proposes everything at once.
+     * Commits a transaction. Throws NoSuchTransaction if it has aborted or is unknown.
      *
-     * @param time for a prepared one, which is committed at this cluster time or later; empty for others
-     * @throws CommandException 251 NoSuchTransaction if it has been aborted or is not known, 225 if the session has gone on, 72 for
-     *     a prepared one without a time or another one with it
+     * @param time the commit time, which only a prepared transaction takes
+     * @param confirmSnapshot whether other shards have read at this transaction's snapshot time
      */
-    public void commit(Optional<BsonTimestamp> time, Operation operation) {
-        Term term = parts.terms().current();
-        LockSet session = session(term, operation);
-        boolean handedOn = false;
-        try {
-            Optional<PreparedLocks.Held> held = held(term, operation);
-            if (held.isPresent()) {
-                BsonTimestamp decided = time.orElseThrow(() -> INVALID_OPTIONS.because(
-                        "commitTransaction command must have its 'commitTimestamp' field set when committing a "
-                                + "prepared transaction"));
-                ChangeList changes = writer.committing(term, held.get(), decided);
-                handedOn = true;
-                decide(term, held.get(), true, changes, session, operation);
+    public void commit(Optional<BsonTimestamp> time, boolean confirmSnapshot, Operation operation) {
+        TransactionId id = TransactionId.of(operation);
+        try (LockedSession session = new LockedSession(parts, id, operation)) {
+            if (session.prepared().isPresent()) {
+                if (time.isEmpty()) {
+                    throw ErrorCode.INVALID_OPTIONS.because(
+                            "commitTransaction command must have its 'commitTimestamp' field set when committing a prepared transaction");
+                }
+                decide(session, id, time);
                 return;
             }
-            long number = Transactions.number(operation);
-            Optional<Transaction> known = transactions.known(Transactions.lsid(operation));
-            known.ifPresent(last -> Transactions.checkNotOlder(number, last.number()));
-            if (Transactions.isCommitted(sessions, operation, known)) {
-                known.ifPresent(last -> last.become(Transaction.State.COMMITTED));
+            transactions.checkNotOlder(id);
+            if (transactions.isCommitted(sessions, id)) {
                 return;
             }
-            Transaction transaction = known.filter(
-                            last -> last.number() == number && last.state() == Transaction.State.IN_PROGRESS)
-                    .orElseThrow(() -> Transactions.none(number));
+            Transaction transaction = transactions.findOpen(id).orElseThrow(() -> {
+                session.confirmLeadership();
+                return id.notFound();
+            });
             if (time.isPresent()) {
-                throw INVALID_OPTIONS.because("'commitTimestamp' is for prepared transactions, and this one is not");
+                throw ErrorCode.INVALID_OPTIONS.because(
+                        "'commitTimestamp' is for prepared transactions, and this one is not");
             }
-            if (transaction.changes().isEmpty()) {
-                transactions.close(transaction, Transaction.State.COMMITTED);
-                transaction.locks().close();
+            if (!transaction.changes().isEmpty()) {
+                commitChanges(session, transaction);
                 return;
             }
-            sessions.commit(term, transaction.lsid(), number, transaction.collections(), transaction.changes());
-            handedOn = true;
-            propose(transaction, session, operation);
-        } finally {
-            if (!handedOn) {
-                session.close();
+            long assumed = confirmSnapshot
+                    ? transaction.snapshotTime()
+                    : transaction.routing().map(ParticipantOptions::time).orElse(0L);
+            if (Long.compareUnsigned(parts.views().time(), assumed) < 0) {
+                session.confirmLeadership();
+            }
+            transactions.close(transaction, Transaction.State.COMMITTED);
+        }
+    }
+
+    /** Writes an open transaction's changes together with its session record. */
+    void commitChanges(LockedSession session, Transaction transaction) {
+        sessions.commit(
+                session.term(),
+                transaction.lsid(),
+                transaction.number(),
+                transaction.isInternal() ? Set.of() : transaction.collections(),
+                transaction.changes());
+        ChangeList changes = transaction.changes();
+        transactions.close(transaction, Transaction.State.COMMITTING);
+        session.propose(
+                changes,
+                applied -> transaction.moveTo(applied ? Transaction.State.COMMITTED : Transaction.State.ABORTED));
+    }
+
+    /** Applies a coordinator's decision. A transaction that is no longer prepared has already received it. */
+    public void applyDecision(DecisionRequest request, Operation operation) {
+        try (LockedSession session = new LockedSession(parts, request.id(), operation)) {
+            if (session.prepared().isPresent()) {
+                decide(session, request.id(), request.commitTime());
+            } else if (request.commitTime().isPresent()) {
+                session.confirmLeadership();
+            } else {
+                transactions.findOpen(request.id()).ifPresent(transaction -> transactions.end(transaction, false));
             }
         }
     }
 
-    private void propose(Transaction transaction, LockSet session, Operation operation) {
-        transactions.close(transaction, Transaction.State.COMMITTING);
-        // Whoever asks again waits until the fate is known, and finds it in the record.
-        transaction.locks().whenClosed(session::close);
-        transaction.changes().whenRefused(() -> transaction.become(Transaction.State.ABORTED));
-        parts.proposer().propose(transaction.locks(), transaction.changes(), operation);
-        transaction.become(Transaction.State.COMMITTED);
-    }
-
-    /** A decision that is refused changes nothing, and is sent again. */
-    private void decide(
-            Term term,
-            PreparedLocks.Held held,
-            boolean commits,
-            ChangeList changes,
-            LockSet session,
-            Operation operation) {
-        parts.proposer().propose(session, changes, operation, fate -> {
-            if (fate instanceof Fate.Applied) {
-                term.prepared().decided(held);
-                transactions.counters().decided(commits);
+    private void decide(LockedSession session, TransactionId id, Optional<BsonTimestamp> commitTime) {
+        PreparedLocks.Held held = session.prepared().orElseThrow();
+        session.propose(writer.decide(session.term(), id, commitTime), applied -> {
+            if (applied) {
+                session.term().prepared().decided(held);
+                transactions.counters().decided(commitTime.isPresent());
             }
         });
     }
 
     /**
-     * Aborts.
+     * Aborts a transaction.
      *
-     * @param decided whether who coordinates a prepared one asks for it: nobody else can know that it is not committed elsewhere
-     * @throws CommandException 251 NoSuchTransaction, 256 TransactionCommitted, 267 for a prepared one that is not decided
+     * @param decided whether its coordinator has decided to abort, which a prepared transaction requires
      */
     public void abort(boolean decided, Operation operation) {
-        Term term = parts.terms().current();
-        LockSet session = session(term, operation);
-        boolean handedOn = false;
-        try {
-            Optional<PreparedLocks.Held> held = held(term, operation);
-            if (held.isPresent()) {
+        TransactionId id = TransactionId.of(operation);
+        try (LockedSession session = new LockedSession(parts, id, operation)) {
+            if (session.prepared().isPresent()) {
                 if (!decided) {
-                    throw PREPARED_TRANSACTION_IN_PROGRESS.because(
+                    throw ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS.because(
                             "The transaction is prepared; only its coordinator can commit or abort it");
                 }
-                ChangeList changes = writer.aborting(term, held.get());
-                handedOn = true;
-                decide(term, held.get(), false, changes, session, operation);
-                return;
-            }
-            abort(operation);
-        } finally {
-            if (!handedOn) {
-                session.close();
+                decide(session, id, Optional.empty());
+            } else if (transactions
+                    .find(id)
+                    .filter(status -> status.abortedByClient)
+                    .isEmpty()) {
+                transactions.end(transactions.resume(sessions, id), true);
             }
         }
-    }
-
-    private void abort(Operation operation) {
-        long number = Transactions.number(operation);
-        Optional<Transaction> known = transactions.known(Transactions.lsid(operation));
-        known.ifPresent(last -> Transactions.checkNotOlder(number, last.number()));
-        if (Transactions.isCommitted(sessions, operation, known)) {
-            throw TRANSACTION_COMMITTED.because("Transaction with { txnNumber: %d } has been committed.", number);
-        }
-        Optional<Transaction> own = known.filter(last -> last.number() == number);
-        if (own.isPresent() && own.get().isAbortedByClient()) {
-            return;
-        }
-        transactions.end(
-                own.filter(last -> last.state() == Transaction.State.IN_PROGRESS)
-                        .orElseThrow(() -> Transactions.none(number)),
-                true);
     }
 }

@@ -3,10 +3,10 @@ package io.ostraka.node.transaction;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION;
 import static io.ostraka.core.error.ErrorCode.UPDATED_TOO_LARGE;
-import static io.ostraka.core.error.ErrorCode.WOULD_CHANGE_OWNING_SHARD;
 import static io.ostraka.core.error.ErrorCode.WRITE_CONFLICT;
 
 import io.ostraka.command.dispatch.RetryLabels;
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -17,10 +17,10 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.WriteScope;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
-import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.view.Selection;
+import io.ostraka.node.view.SnapshotPlacement;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.DocumentOwnership;
@@ -43,9 +43,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
-import org.bson.BsonBoolean;
-import org.bson.BsonDocument;
 
 /**
  * Writes of one statement of a transaction: evaluated on its View and kept with it until it commits. Waits for no
@@ -55,6 +54,8 @@ public final class TransactionWriter {
     /** Databases of the server itself. */
     private static final Set<String> OWN_DATABASES = Set.of("admin", "config", "local");
 
+    private static final RawDocument INSERTED = new RawBuilder().put("n", 1).build();
+
     private final WriteParts parts;
     private final Transaction transaction;
     private final Operation operation;
@@ -63,20 +64,25 @@ public final class TransactionWriter {
         this.parts = parts;
         this.transaction = transaction;
         this.operation = operation;
-        transaction
-                .changes()
-                .under(Optional.of(new OplogRow.Statement(
-                        transaction.lsid(), transaction.number(), OplogRow.Statement.OF_TRANSACTION)));
     }
 
     public InsertOutcome insert(Namespace namespace, List<RawDocument> documents) {
         CollectionEntry collection = writable(namespace);
+        try (RetryableStatements retryable = new RetryableStatements(parts, transaction, operation)) {
+            return insertAll(collection, documents, retryable);
+        }
+    }
+
+    private InsertOutcome insertAll(
+            CollectionEntry collection, List<RawDocument> documents, RetryableStatements retryable) {
         int inserted = 0;
         Optional<RawDocument> last = Optional.empty();
         for (RawDocument document : documents) {
             operation.checkAlive();
             try {
+                retryable.begin(inserted);
                 last = Optional.of(insert(collection, document));
+                retryable.record(inserted, () -> INSERTED);
                 inserted++;
             } catch (CommandException refused) {
                 if (endsStatement(refused)) {
@@ -87,6 +93,7 @@ public final class TransactionWriter {
                 return new InsertOutcome(inserted, last, List.of(new WriteError(inserted, refused)));
             }
         }
+        retryable.store(collection);
         return new InsertOutcome(inserted, last, List.of());
     }
 
@@ -102,7 +109,7 @@ public final class TransactionWriter {
         Optional<byte[]> shardKey = DocumentOwnership.shardKey(collection, document);
         RecordId id = transaction.term().nextRecord(collection);
         lock(collection, id, shardKey);
-        transaction.touches(collection.ident(), id);
+        transaction.markTouched(collection.ident(), id);
         checkOwned(collection, shardKey);
         take(collection, id, keys, List.of());
         transaction.changes().insert(collection, id, document, keys, true);
@@ -111,9 +118,9 @@ public final class TransactionWriter {
     }
 
     private void wrote(CollectionEntry collection, Optional<byte[]> shardKey, RawDocument document) {
-        transaction.changes(collection.uuid());
+        transaction.markChanged(collection.uuid());
         shardKey.ifPresent(key -> parts.guard().wrote(collection, key, document.size()));
-        transaction.lay();
+        transaction.publishChanges();
     }
 
     private void lock(CollectionEntry collection, RecordId id, Optional<byte[]> shardKey) {
@@ -156,7 +163,12 @@ public final class TransactionWriter {
             throw OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
                     "Cannot perform operations on the collections of '%s' in a transaction", namespace.database());
         }
-        Optional<CollectionEntry> collection = transaction.view().find(namespace);
+        Optional<CollectionEntry> collection =
+                transaction.viewOf(namespace::equals, operation).find(namespace);
+        if (transaction.routing().isPresent()) {
+            SnapshotPlacement.check(
+                    operation, namespace, collection, parts.views().catalog().find(namespace));
+        }
         parts.checkWrite(operation, namespace, collection);
         return collection;
     }
@@ -165,7 +177,7 @@ public final class TransactionWriter {
     private void share(CollectionEntry collection) {
         if (!transaction.isLocked(collection.namespace())) {
             transaction.locks().collectionLate(collection.namespace(), false, operation);
-            boolean unused = transaction.locks(collection.namespace());
+            boolean unused = transaction.markLocked(collection.namespace());
         }
         Optional<CollectionEntry> now = parts.views().catalog().byIdent(collection.ident());
         if (now.isEmpty() || !isSame(now.get(), collection)) {
@@ -211,10 +223,13 @@ public final class TransactionWriter {
             unique.take(id, keys, before);
         }
         try (View now = parts.views().open()) {
-            for (DocumentKeys each : keys) {
+            for (int i = 0; i < keys.size(); i++) {
+                DocumentKeys each = keys.get(i);
+                Set<KeyString> kept =
+                        before.isEmpty() ? Set.of() : before.get(i).keys();
                 if (each.index().guardsKeys()) {
                     for (KeyString key : each.keys()) {
-                        if (isNew(now, collection, each.index(), key, id)) {
+                        if (!kept.contains(key) && isTaken(now, collection, each.index(), key)) {
                             throw conflict(collection);
                         }
                     }
@@ -223,13 +238,12 @@ public final class TransactionWriter {
         }
     }
 
-    /** Whether a key is held now by a document that did not hold it in the View. */
-    private boolean isNew(View now, CollectionEntry collection, IndexEntry index, KeyString key, RecordId own) {
+    /** Whether a document that this transaction has not written holds a key now. */
+    private boolean isTaken(View now, CollectionEntry collection, IndexEntry index, KeyString key) {
         try (KeyLookup equal = now.lookup(index)) {
             for (boolean on = equal.first(key.bytes()); on; on = equal.next()) {
                 RecordId id = equal.record();
-                boolean counts = !id.equals(own)
-                        && !transaction.view().isStored(index, key, id)
+                boolean counts = !transaction.hasTouched(collection.ident(), id)
                         && now.document(collection, id)
                                 .filter(document -> View.owns(collection, document))
                                 .isPresent();
@@ -242,8 +256,22 @@ public final class TransactionWriter {
     }
 
     public EditOutcome one(
-            Namespace namespace, Selection selection, Edit edit, Optional<Supplier<RawDocument>> upsert) {
-        return failing(() -> first(namespace, selection, edit, upsert));
+            Namespace namespace,
+            Selection selection,
+            Edit edit,
+            Optional<Supplier<RawDocument>> upsert,
+            Function<EditOutcome, RawDocument> result) {
+        return failing(() -> {
+            try (RetryableStatements retryable = new RetryableStatements(parts, transaction, operation)) {
+                retryable.begin(0);
+                EditOutcome outcome = first(namespace, selection, edit, upsert);
+                if (outcome.modified() > 0 || outcome.upserted().isPresent()) {
+                    retryable.record(0, () -> result.apply(outcome));
+                    retryable.store(transaction.view().catalog().get(namespace));
+                }
+                return outcome;
+            }
+        });
     }
 
     /** An error aborts the transaction, also where it is one statement's among others and only told. */
@@ -272,7 +300,18 @@ public final class TransactionWriter {
             return EditOutcome.NOTHING;
         }
         CollectionEntry entry = writable(namespace);
-        return new EditOutcome(insert(entry, upsert.get().get()));
+        RawDocument document = parts.prepare(entry, upsert.get().get());
+        if (!relocates(entry, document)) {
+            return new EditOutcome(insert(entry, document));
+        }
+        parts.validators().check(entry, document);
+        transaction.relocate(document);
+        return new EditOutcome(document);
+    }
+
+    /** Whether a document belongs to another shard, and a router can insert it there. */
+    private boolean relocates(CollectionEntry collection, RawDocument document) {
+        return transaction.routing().isPresent() && !View.owns(collection, document);
     }
 
     public EditOutcome many(Namespace namespace, Selection selection, Edit edit, Optional<WriteScope> within) {
@@ -317,8 +356,8 @@ public final class TransactionWriter {
         Optional<byte[]> keyBefore = DocumentOwnership.shardKey(collection, before);
         if (!transaction.hasTouched(collection.ident(), id)) {
             lock(collection, id, keyBefore);
-            checkUnchanged(collection, id);
-            transaction.touches(collection.ident(), id);
+            checkUnchanged(collection, id, before);
+            transaction.markTouched(collection.ident(), id);
         }
         checkOwned(collection, keyBefore);
         Optional<RawDocument> after = edit.applyIn(collection, before);
@@ -328,12 +367,14 @@ public final class TransactionWriter {
             return outcome;
         }
         List<DocumentKeys> keysBefore = parts.indexer().keys(collection, before);
-        if (after.isEmpty()) {
+        after.ifPresent(document -> checkAfter(collection, id, before, document, many));
+        if (after.isEmpty() || relocates(collection, after.get())) {
+            after.ifPresent(transaction::relocate);
             transaction.changes().delete(collection, id, before, keysBefore, true);
             wrote(collection, Optional.empty(), before);
             return outcome;
         }
-        checkAfter(collection, id, before, after.get(), many);
+
         List<DocumentKeys> keysAfter = parts.indexer().keys(collection, after.get());
         take(collection, id, keysAfter, keysBefore);
         transaction.changes().editedBy(edit);
@@ -343,9 +384,9 @@ public final class TransactionWriter {
     }
 
     /** Under the lock: the document is as it was when the transaction began. */
-    private void checkUnchanged(CollectionEntry collection, RecordId id) {
+    private void checkUnchanged(CollectionEntry collection, RecordId id, RawDocument before) {
         try (View now = parts.views().open()) {
-            if (!now.document(collection, id).equals(transaction.view().stored(collection, id))) {
+            if (!now.document(collection, id).equals(Optional.of(before))) {
                 throw conflict(collection);
             }
         }
@@ -367,17 +408,13 @@ public final class TransactionWriter {
                     "Multi-update operations are not allowed when updating the shard key field. Update one "
                             + "document at a time.");
         }
-        transaction.locks().concerns(collection.ident(), id, keyAfter.get());
-        CollectionEntry now =
-                parts.views().catalog().byIdent(collection.ident()).orElse(collection);
-        if (DocumentOwnership.of(now, collection, keyAfter) == DocumentOwnership.UNOWNED) {
-            throw WOULD_CHANGE_OWNING_SHARD
-                    .because("The new shard key value belongs to another shard, which is not supported. Insert the new"
-                            + " document and delete the old one.")
-                    .with(new BsonDocument("preImage", before.toBson())
-                            .append("postImage", after.toBson())
-                            .append("shouldUpsert", BsonBoolean.FALSE));
+        if (relocates(collection, after)) {
+            return;
         }
+        if (!View.owns(collection, after)) {
+            throw DocumentOwnership.wouldChangeOwningShard();
+        }
+        transaction.locks().concerns(collection.ident(), id, keyAfter.get());
         checkOwned(collection, keyAfter);
     }
 
@@ -388,7 +425,7 @@ public final class TransactionWriter {
             CollectionWriter.checkSame(existing.get(), definition);
             return false;
         }
-        if (transaction.locks(namespace)) {
+        if (transaction.markLocked(namespace)) {
             transaction.locks().collectionLate(namespace, true, operation);
         }
         Optional<CollectionEntry> now = parts.views().catalog().find(namespace);
@@ -400,9 +437,9 @@ public final class TransactionWriter {
         }
         parts.checkDdl(operation, namespace, now);
         CollectionWriter.addCreate(parts, transaction.term(), namespace, definition, transaction.changes());
-        transaction.creates(namespace);
-        transaction.lay();
-        transaction.changes(transaction.view().catalog().get(namespace).uuid());
+        transaction.markCreated(namespace);
+        transaction.publishChanges();
+        transaction.markChanged(transaction.view().catalog().get(namespace).uuid());
         return true;
     }
 
@@ -429,7 +466,7 @@ public final class TransactionWriter {
         for (var definition : missing) {
             IndexWriter.addReady(parts.views(), transaction.term(), collection, definition, transaction.changes());
         }
-        transaction.lay();
+        transaction.publishChanges();
         return new IndexWriter.Created(
                 before, transaction.view().catalog().get(namespace).indexes().size(), made);
     }

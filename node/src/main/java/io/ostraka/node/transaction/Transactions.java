@@ -1,360 +1,334 @@
 package io.ostraka.node.transaction;
 
-import static io.ostraka.core.error.ErrorCode.COMMAND_ON_SHARDED_VIEW_NOT_SUPPORTED_ON_MONGOD;
-import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
-import static io.ostraka.core.error.ErrorCode.INCOMPLETE_TRANSACTION_HISTORY;
-import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
-import static io.ostraka.core.error.ErrorCode.NO_SUCH_TRANSACTION;
-import static io.ostraka.core.error.ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS;
-import static io.ostraka.core.error.ErrorCode.RESOURCE_EXHAUSTED;
-import static io.ostraka.core.error.ErrorCode.TRANSACTION_COMMITTED;
-import static io.ostraka.core.error.ErrorCode.TRANSACTION_EXCEEDED_LIFETIME_LIMIT_SECONDS;
-import static io.ostraka.core.error.ErrorCode.TRANSACTION_TOO_OLD;
-import static io.ostraka.core.error.ErrorCode.WRITE_CONFLICT;
-
+import io.ostraka.command.dispatch.RetryLabels;
+import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.lock.LockSet;
-import io.ostraka.node.prepared.PreparedRows;
 import io.ostraka.node.session.SessionWriter;
+import io.ostraka.node.transaction.Transaction.State;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.SessionRecord;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteParts;
-import io.ostraka.storage.Overlay;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/**
- * The multi-document transactions of one member: one a session, known until the session begins another or ends. They live
- * in memory and die with the leadership they began under; that one was committed stands in its session's record. Safe for
- * many threads.
- */
+/** The transactions of one member, at most one per session. Open ones exist only in memory and end with the term. Thread-safe. */
+@NullMarked
 public final class Transactions {
-    /** Transactions open at once; each holds a snapshot of the store. */
-    private static final int OPEN_MAX = 10_000;
-
-    /** Sessions whose last transaction is known; those that ended longest ago are forgotten first. */
-    private static final int KNOWN_MAX = 100_000;
-
-    /** How long one may live unless told otherwise. */
+    /** The default of {@code transactionLifetimeLimitSeconds}. */
     public static final int LIFETIME_SECONDS = 60;
 
-    private final Map<RawDocument, Transaction> bySession = new LinkedHashMap<>();
-    /** By the number of the operation, which the parts of one share. */
-    private final Map<Long, Running> running = new ConcurrentHashMap<>();
+    private static final int MAX_OPEN = 10_000;
+    /** An entry takes about 200 bytes. */
+    private static final int MAX_SESSIONS = 100_000;
+    /** An internal transaction blocks the retries of its write, so it must not outlive a failed router for long. */
+    private static final long INTERNAL_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private record Running(Operation operation, Transaction transaction) {}
 
-    private Term watched;
+    private final Map<RawDocument, Transaction> open = new ConcurrentHashMap<>();
+    private final LinkedHashMap<RawDocument, Transaction.Status> latest = new LinkedHashMap<>();
+    /** By operation ID, which nested commands share. */
+    private final Map<Long, Running> running = new ConcurrentHashMap<>();
+
     private final TransactionCounters counters = new TransactionCounters();
-    private volatile long lifetimeNanos = LIFETIME_SECONDS * 1_000_000_000L;
+    private @Nullable Term watched;
+    private volatile long lifetimeNanos = TimeUnit.SECONDS.toNanos(LIFETIME_SECONDS);
     private volatile ObjLongConsumer<RawDocument> whenEnded = (_, _) -> {};
 
-    /** From now on a transaction lives at most so long. */
     public void setLifetime(long seconds) {
-        lifetimeNanos = seconds * 1_000_000_000L;
+        lifetimeNanos = TimeUnit.SECONDS.toNanos(seconds);
     }
 
-    /** From now on told of each transaction that has ended, by session and number: its cursors are closed. */
-    public void whenEnded(ObjLongConsumer<RawDocument> told) {
-        whenEnded = told;
+    /** Sets the listener that receives the session and number of each transaction that stops accepting statements. */
+    public void whenEnded(ObjLongConsumer<RawDocument> listener) {
+        whenEnded = listener;
     }
 
-    /** The transaction a statement is of. */
+    /** Returns the transaction of a running statement. */
     public Optional<Transaction> of(Operation operation) {
         return operation.isInTransaction()
                 ? Optional.ofNullable(running.get(operation.id())).map(Running::transaction)
                 : Optional.empty();
     }
 
-    /** What a statement of a transaction reads; closed with the transaction. Empty where the operation is none. */
-    public Optional<View> view(Operation operation) {
-        return of(operation).map(transaction -> transaction.view().borrowed());
+    /** Borrows the snapshot of a statement's transaction, for reading the given collections. */
+    public Optional<View> view(Operation operation, Predicate<Namespace> collections) {
+        return of(operation)
+                .map(transaction -> transaction.viewOf(collections, operation).borrowed());
     }
 
-    synchronized Optional<Transaction> known(RawDocument lsid) {
-        return Optional.ofNullable(bySession.get(lsid));
+    private synchronized Optional<Transaction.Status> latest(RawDocument lsid) {
+        return Optional.ofNullable(latest.get(lsid));
     }
 
-    private synchronized List<Transaction> open() {
-        return bySession.values().stream()
-                .filter(each -> each.state() == Transaction.State.IN_PROGRESS)
-                .toList();
+    Optional<Transaction.Status> find(TransactionId id) {
+        return latest(id.lsid()).filter(status -> status.number == id.number());
     }
 
-    private synchronized void remember(Transaction transaction) {
-        bySession.remove(transaction.lsid());
-        bySession.put(transaction.lsid(), transaction);
-        if (bySession.size() > KNOWN_MAX) {
-            RawDocument eldest = bySession.entrySet().stream()
-                    .filter(each -> each.getValue().state() != Transaction.State.IN_PROGRESS)
-                    .findFirst()
-                    .orElseThrow()
-                    .getKey();
-            bySession.remove(eldest);
-        }
+    Optional<Transaction> findOpen(TransactionId id) {
+        return Optional.ofNullable(open.get(id.lsid()))
+                .filter(transaction -> transaction.number() == id.number()
+                        && !transaction.term().leadership().isOver());
     }
 
     /**
-     * Runs a statement of a transaction, which is begun where it is the first. An error, or an answer with errors, aborts it.
+     * A command to run in a transaction.
      *
-     * @param opening opens what a new transaction sees, with what it will write laid over it
-     * @throws io.ostraka.core.error.CommandException 251 NoSuchTransaction, 256 TransactionCommitted, 225 TransactionTooOld, and what the statement throws
+     * @param restart whether a first statement may replace the transaction of the same number
+     * @param canPrepare whether the data format allows two-phase commit
      */
-    public <T> T statement(
-            WriteParts parts, Operation operation, boolean restart, Function<Overlay, View> opening, Supplier<T> body) {
+    public record Statement(
+            Operation operation,
+            boolean restart,
+            boolean canPrepare,
+            Supplier<Transaction.Snapshot> snapshot,
+            Supplier<RawDocument> body) {}
+
+    /** Runs a statement, and starts the transaction for the first one. An error or write error aborts it. */
+    public RawDocument run(WriteParts parts, Statement statement) {
+        Operation operation = statement.operation();
+        boolean first = operation.options().transaction() == Operation.InTransaction.STARTS;
         if (operation.options().writeConcern().isPresent()) {
-            throw INVALID_OPTIONS.because(
+            throw ErrorCode.INVALID_OPTIONS.because(
                     "writeConcern is not allowed within a multi-statement transaction; specify it on commitTransaction");
         }
+        if (!first && operation.options().readConcern().isPresent()) {
+            throw ErrorCode.INVALID_OPTIONS.because(
+                    "Only the first command in a transaction may specify a readConcern");
+        }
+        TransactionId id = TransactionId.of(operation);
         SessionWriter sessions = new SessionWriter(parts);
         sessions.prepare(operation);
         Term term = parts.terms().current();
-        try (LockSet _ = term.prepared().session(lsid(operation), number(operation), operation)) {
-            checkNotPrepared(term, operation);
-            Transaction transaction = operation.options().transaction() == Operation.InTransaction.STARTS
-                    ? begin(parts, sessions, term, operation, restart, opening)
-                    : goOn(sessions, operation);
+        try (LockSet _ = term.prepared().session(id.lsid(), id.number(), operation)) {
+            if (term.prepared().find(id.lsid(), id.number()).isPresent()) {
+                throw ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS.because(
+                        "Cannot call any operation other than abort, prepare or commit on a prepared transaction");
+            }
+            Transaction transaction = first ? start(parts, term, id, statement) : resume(sessions, id);
             running.put(operation.id(), new Running(operation, transaction));
-            boolean well = false;
+            int changesBefore = transaction.changes().soFar().size();
+            boolean continues = false;
             try {
-                T result = body.get();
+                RawDocument reply = statement.body().get();
                 operation.checkAlive();
-                well = !transaction.hasFailed();
-                return result;
-            } catch (CommandException refused) {
-                // A router has asked for a view, and reads what that shows next. What it began with that, it begins
-                // anew.
-                well = refused.code() == COMMAND_ON_SHARDED_VIEW_NOT_SUPPORTED_ON_MONGOD
-                        && operation.options().transaction() == Operation.InTransaction.CONTINUES
-                        && !transaction.hasFailed();
-                throw refused;
+                continues = !transaction.hasFailed() && reply.find("writeErrors") == null;
+                return transaction.reply(reply, statement.canPrepare());
+            } catch (CommandException error) {
+                continues = !first
+                        && RetryLabels.needsRetargeting(error.code())
+                        && !transaction.hasFailed()
+                        && transaction.changes().soFar().size() == changesBefore;
+                throw error;
             } finally {
                 running.remove(operation.id());
-                if (!well) {
+                transaction.markActive(parts.clock().nanos());
+                if (!continues) {
                     end(transaction, false);
                 }
             }
         }
     }
 
-    private static void checkNotPrepared(Term term, Operation operation) {
-        if (term.prepared().find(lsid(operation), number(operation)).isPresent()) {
-            throw PREPARED_TRANSACTION_IN_PROGRESS.because(
-                    "Cannot call any operation other than abort, prepare or commit on a prepared transaction");
-        }
-    }
-
-    static RawDocument lsid(Operation operation) {
-        return operation.options().lsid().orElseThrow();
-    }
-
-    static long number(Operation operation) {
-        return operation.options().txnNumber().orElseThrow();
-    }
-
-    private Transaction begin(
-            WriteParts parts,
-            SessionWriter sessions,
-            Term term,
-            Operation operation,
-            boolean restart,
-            Function<Overlay, View> opening) {
-        RawDocument lsid = lsid(operation);
-        long number = number(operation);
-        Optional<Transaction> last = known(lsid);
-        Optional<SessionRecord> record = sessions.find(lsid);
+    private Transaction start(WriteParts parts, Term term, TransactionId id, Statement statement) {
         long highest = Math.max(
-                last.map(Transaction::number).orElse(-1L),
-                record.map(SessionRecord::number).orElse(-1L));
-        checkNotOlder(number, highest);
-        boolean startedAnew =
-                last.isPresent() && last.get().number() == number && mayStartAnew(last.get(), restart, operation);
-        if (number == highest && !startedAnew) {
-            throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                    "Cannot start a transaction with txnNumber %d on this session because that number has been used; use a"
-                            + " higher one",
-                    number);
+                latest(id.lsid()).map(status -> status.number).orElse(-1L),
+                new SessionWriter(parts)
+                        .find(id.lsid())
+                        .map(SessionRecord::number)
+                        .orElse(-1L));
+        checkNotOlder(id.number(), highest);
+        boolean restarts =
+                (statement.restart() || statement.operation().client().ofCluster())
+                        && find(id).filter(status -> status.state == State.IN_PROGRESS || status.state == State.ABORTED)
+                                .isPresent();
+        if (id.number() == highest && !restarts) {
+            throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "Cannot start a transaction with txnNumber %d on this session because that number has been used; use a higher one",
+                    id.number());
         }
-        last.ifPresent(before -> end(before, false));
-        if (open().size() >= OPEN_MAX) {
-            throw RESOURCE_EXHAUSTED.because(
-                    "Cannot start a transaction: the limit of %d open transactions is reached", OPEN_MAX);
+        Optional.ofNullable(open.get(id.lsid())).ifPresent(previous -> end(previous, false));
+        if (open.size() >= MAX_OPEN) {
+            throw ErrorCode.RESOURCE_EXHAUSTED.because(
+                    "Cannot start a transaction: the limit of %d open transactions is reached", MAX_OPEN);
         }
-        Transaction transaction = new Transaction(parts, lsid, number, term, opening);
-        remember(transaction);
-        counters.started();
-        watch(term);
+        Transaction transaction =
+                new Transaction(parts, term, statement.snapshot().get(), statement.operation());
+        if (!register(transaction)) {
+            transaction.moveTo(State.ABORTED);
+            throw ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
+                    "The primary stepped down. Retry the transaction.");
+        }
         return transaction;
     }
 
-    /** When a leadership ends, so do its transactions: their locks are gone with it. */
-    private synchronized void watch(Term term) {
-        if (watched != term) {
+    /** Returns false if the transaction's term has ended. */
+    private synchronized boolean register(Transaction transaction) {
+        Term term = transaction.term();
+        if (term.leadership().isOver()) {
+            return false;
+        }
+        open.put(transaction.lsid(), transaction);
+        latest.putLast(transaction.lsid(), transaction.status());
+        if (latest.size() > MAX_SESSIONS) {
+            latest.pollFirstEntry();
+        }
+        counters.started();
+        if (!term.equals(watched)) {
             watched = term;
             term.leadership()
-                    .whenOver(() -> open().stream()
-                            .filter(each -> each.term().leadership().isOver())
+                    .whenOver(() -> open.values().stream()
+                            .filter(each -> each.term().equals(term))
                             .forEach(each -> end(each, false)));
         }
+        return true;
     }
 
-    /** A router begins anew, under the same number, what has done nothing yet. */
-    private static boolean mayStartAnew(Transaction last, boolean restart, Operation operation) {
-        return (restart || operation.client().ofCluster())
-                && (last.state() == Transaction.State.IN_PROGRESS || last.state() == Transaction.State.ABORTED);
+    void checkNotOlder(TransactionId id) {
+        latest(id.lsid()).ifPresent(status -> checkNotOlder(id.number(), status.number));
     }
 
-    static void checkNotOlder(long number, long highest) {
+    private static void checkNotOlder(long number, long highest) {
         if (number < highest) {
-            throw TRANSACTION_TOO_OLD.because(
+            throw ErrorCode.TRANSACTION_TOO_OLD.because(
                     "Cannot start transaction %d on this session because a newer one with txnNumber %d has already started",
                     number, highest);
         }
     }
 
-    Transaction goOn(SessionWriter sessions, Operation operation) {
-        if (operation.options().readConcern().isPresent()) {
-            throw INVALID_OPTIONS.because("Only the first command in a transaction may specify a readConcern");
-        }
-        long number = number(operation);
-        Optional<Transaction> known = known(lsid(operation));
-        known.ifPresent(last -> checkNotOlder(number, last.number()));
-        boolean isCommitted = isCommitted(sessions, operation, known);
-        if (isCommitted) {
-            throw TRANSACTION_COMMITTED.because("Transaction with { txnNumber: %d } has been committed.", number);
-        }
-        return known.filter(last -> last.number() == number && last.state() == Transaction.State.IN_PROGRESS)
-                .orElseThrow(() -> none(number));
+    /** Returns an open transaction, or throws the reason why it is not open. */
+    Transaction resume(SessionWriter sessions, TransactionId id) {
+        checkNotOlder(id);
+        return findOpen(id)
+                .orElseThrow(() -> isCommitted(sessions, id)
+                        ? ErrorCode.TRANSACTION_COMMITTED.because(
+                                "Transaction with { txnNumber: %d } has been committed.", id.number())
+                        : id.notFound());
     }
 
-    static RuntimeException none(long number) {
-        return NO_SUCH_TRANSACTION.because(
-                "Transaction with { txnNumber: %d } has been aborted or is unknown. Retry the transaction.", number);
+    /** The caller holds the session's lock, so no commit is in flight. */
+    boolean isCommitted(SessionWriter sessions, TransactionId id) {
+        return findOpen(id).isEmpty()
+                && (find(id).filter(status -> status.state == State.COMMITTED).isPresent()
+                        || sessions.find(id.lsid())
+                                .filter(record -> record.number() == id.number() && record.committed())
+                                .isPresent());
     }
 
-    /** Asked under the session's lock, so the fate of all that was proposed is known. */
-    static boolean isCommitted(SessionWriter sessions, Operation operation, Optional<Transaction> known) {
-        long number = number(operation);
-        if (known.isPresent() && known.get().number() == number) {
-            if (known.get().state() == Transaction.State.COMMITTED) {
-                return true;
-            }
-            if (known.get().state() == Transaction.State.IN_PROGRESS
-                    || known.get().state() == Transaction.State.ABORTED) {
-                return false;
-            }
-        }
-        return sessions.find(lsid(operation))
-                .filter(record -> record.number() == number && record.committed())
-                .isPresent();
-    }
-
-    /** Ends them: by preparation, commit or abort. */
     public TransactionEnds ends(WriteParts parts) {
         return new TransactionEnds(parts, this);
     }
 
-    /** It is about to be proposed, or has nothing to propose. */
-    void close(Transaction transaction, Transaction.State next) {
-        transaction.become(next);
-        counters.committed();
-        whenEnded.accept(transaction.lsid(), transaction.number());
-        transaction.view().close();
+    /** Ends a transaction's statements for its prepare or commit. Throws if a step-down has just aborted it. */
+    void close(Transaction transaction, State next) {
+        if (!tryClose(transaction, next)) {
+            throw transaction.id().notFound();
+        }
+        if (next != State.PREPARED) {
+            counters.committed();
+        }
     }
 
-    /** Its statements are over, and it is about to be stored. */
-    void prepare(Transaction transaction) {
-        whenEnded.accept(transaction.lsid(), transaction.number());
-        transaction.prepare();
-    }
-
-    void end(Transaction transaction, boolean asked) {
-        if (transaction.state() == Transaction.State.IN_PROGRESS) {
-            whenEnded.accept(transaction.lsid(), transaction.number());
-            transaction.abort(asked);
+    /** Aborts a transaction if it is open. */
+    void end(Transaction transaction, boolean byClient) {
+        if (tryClose(transaction, State.ABORTED)) {
+            transaction.status().abortedByClient = byClient;
             counters.aborted();
         }
     }
 
-    /**
-     * A session goes on to this number with a retryable write. Called under its lock.
-     *
-     * @throws io.ostraka.core.error.CommandException 217 if it is that of the open transaction, for whose locks the write would wait
-     *     while the transaction waits for the session
-     */
+    private boolean tryClose(Transaction transaction, State next) {
+        if (!open.remove(transaction.lsid(), transaction)) {
+            return false;
+        }
+        whenEnded.accept(transaction.lsid(), transaction.number());
+        transaction.moveTo(next);
+        return true;
+    }
+
+    /** Aborts a session's older transaction when a retryable write starts. The caller holds the session's lock. */
     public void overtaken(RawDocument lsid, long number) {
-        known(lsid).ifPresent(last -> {
-            checkNotOlder(number, last.number());
-            if (last.number() == number && last.state() == Transaction.State.IN_PROGRESS) {
-                throw INCOMPLETE_TRANSACTION_HISTORY.because(
-                        "txnNumber %d of this session belongs to an open transaction; use a higher one", number);
-            }
-            if (last.number() < number) {
-                end(last, false);
-            }
-        });
+        checkNotOlder(new TransactionId(lsid, number));
+        Transaction transaction = open.get(lsid);
+        if (transaction == null) {
+            return;
+        }
+        if (transaction.number() == number) {
+            throw ErrorCode.INCOMPLETE_TRANSACTION_HISTORY.because(
+                    "txnNumber %d of this session belongs to an open transaction; use a higher one", number);
+        }
+        end(transaction, false);
     }
 
-    /** A session is over: what it has open is aborted, at once or when the statement that runs has ended. */
+    /** Aborts the open transaction of a session that has ended. */
     public void sessionEnded(RawDocument lsid) {
-        known(lsid).ifPresent(transaction -> {
-            abortUnless(transaction, NO_SUCH_TRANSACTION.because("the session of the transaction has ended"));
-        });
+        Optional.ofNullable(open.get(lsid))
+                .ifPresent(transaction -> interrupt(
+                        transaction,
+                        ErrorCode.NO_SUCH_TRANSACTION.because("the session of the transaction has ended")));
     }
 
-    /** Aborts those that are too old. */
+    /** Aborts the transactions that have exceeded their lifetime. */
     public void expire(long nowNanos) {
-        for (Transaction transaction : open()) {
-            if (nowNanos - transaction.startedNanos() > lifetimeNanos) {
-                abortUnless(
+        for (Transaction transaction : open.values()) {
+            if (transaction.isInternal()) {
+                if (nowNanos - transaction.activeNanos() > INTERNAL_IDLE_NANOS) {
+                    var _ = abortIfIdle(transaction);
+                }
+            } else if (nowNanos - transaction.startedNanos() > lifetimeNanos) {
+                interrupt(
                         transaction,
-                        TRANSACTION_EXCEEDED_LIFETIME_LIMIT_SECONDS.because(
+                        ErrorCode.TRANSACTION_EXCEEDED_LIFETIME_LIMIT_SECONDS.because(
                                 "The transaction exceeded the limit of %d seconds (transactionLifetimeLimitSeconds)",
-                                lifetimeNanos / 1_000_000_000));
+                                TimeUnit.NANOSECONDS.toSeconds(lifetimeNanos)));
             }
         }
     }
 
-    /**
-     * Aborts those that have locked a document of a range: what is to be handed over to another shard has waited long enough.
-     * Prepared ones stay.
-     *
-     * @param collection its ident
-     */
+    /** Aborts the open transactions that keep a range from migrating. */
     public void abortIn(int collection, KeyRange range) {
-        for (Transaction transaction : open()) {
+        for (Transaction transaction : open.values()) {
             if (transaction.locks().anyShardKey((ident, key) -> ident == collection && range.contains(key))) {
-                abortUnless(
+                interrupt(
                         transaction,
-                        WRITE_CONFLICT.because(
+                        ErrorCode.WRITE_CONFLICT.because(
                                 "The transaction was aborted by a chunk migration. Retry the transaction."));
             }
         }
     }
 
-    /** Aborts it, or ends the statement that runs in it, and that aborts it. */
-    private void abortUnless(Transaction transaction, CommandException reason) {
-        try (LockSet session = transaction.term().locks().begin()) {
-            if (session.trySession(transaction.lsid())) {
-                end(transaction, false);
-                return;
-            }
+    /** Aborts a transaction, or kills its running statement, which aborts it. */
+    private void interrupt(Transaction transaction, CommandException reason) {
+        if (!abortIfIdle(transaction)) {
+            running.values().stream()
+                    .filter(statement -> statement.transaction().equals(transaction))
+                    .forEach(statement -> statement.operation().kill(reason));
         }
-        for (Running each : running.values()) {
-            if (each.transaction() == transaction) {
-                each.operation().kill(reason);
+    }
+
+    private boolean abortIfIdle(Transaction transaction) {
+        try (LockSet session = transaction.term().locks().begin()) {
+            boolean idle = session.trySession(transaction.lsid());
+            if (idle) {
+                end(transaction, false);
             }
+            return idle;
         }
     }
 
@@ -362,8 +336,8 @@ public final class Transactions {
         return counters;
     }
 
-    /** For {@code serverStatus.transactions}. */
+    /** Returns {@code serverStatus.transactions}. */
     public BsonDocument shown(View now) {
-        return counters.toBson(open().size(), running.size(), PreparedRows.count(now));
+        return counters.toBson(open.size(), running.size(), now.prepared().size());
     }
 }

@@ -1,11 +1,11 @@
 package io.ostraka.node.view;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.AppliedState;
 import io.ostraka.node.apply.MetaRows;
+import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -13,13 +13,13 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.change.Change;
 import io.ostraka.query.plan.PlanCache;
 import io.ostraka.replication.LogPosition;
-import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.KeyLookup;
 import io.ostraka.storage.Overlay;
 import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -46,25 +46,19 @@ public final class View implements AutoCloseable {
 
     /** The same documents under another catalog; takes this one's place. */
     public View with(Catalog catalog) {
-        AppliedState other = new AppliedState(state.position(), state.time(), catalog);
+        AppliedState other = new AppliedState(state.position(), state.time(), catalog, state.prepared());
         return new View(store, other, learned, shown, closing);
     }
 
     /** The same moment with rows laid over it, under another catalog; takes this one's place. */
     public View under(Overlay overlay, Catalog catalog) {
-        AppliedState other = new AppliedState(state.position(), state.time(), catalog);
+        AppliedState other = new AppliedState(state.position(), state.time(), catalog, state.prepared());
         return new View(store.under(overlay), other, learned, shown, closing);
     }
 
-    /** A document as it is stored, whatever is laid over the View. */
-    public Optional<RawDocument> stored(CollectionEntry collection, RecordId id) {
-        byte[] bytes = store.stored(Family.RECORDS, new RecordStore(collection.ident()).key(id));
-        return bytes == null ? Optional.empty() : Optional.of(RawDocument.of(bytes));
-    }
-
-    /** Whether an entry of an index is stored, whatever is laid over the View. */
-    public boolean isStored(IndexEntry index, KeyString key, RecordId id) {
-        return store.stored(Family.INDEX, new IndexStore(index.ident()).key(key.bytes(), id)) != null;
+    /** The transactions that are prepared and undecided in this snapshot. */
+    public List<PreparedTransaction> prepared() {
+        return state.prepared();
     }
 
     public Catalog catalog() {

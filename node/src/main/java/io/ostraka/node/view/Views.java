@@ -4,14 +4,15 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.AppliedState;
 import io.ostraka.node.apply.Applier;
-import io.ostraka.node.apply.Cuts;
+import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.apply.Progress;
+import io.ostraka.node.apply.SnapshotHistory;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.query.plan.PlanCache;
 import io.ostraka.storage.Engine;
-import io.ostraka.storage.Overlay;
 import io.ostraka.storage.ReadView;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -101,44 +102,8 @@ public final class Views {
 
     /** The present state. Whatever was acknowledged before this call is in it. */
     public View open() {
-        return open(null);
-    }
-
-    /** Keeps the present state for {@link #at}, and answers its time. */
-    public long keepPresent() {
         while (true) {
-            ReadView store = engine.read(null);
-            Optional<AppliedState> state = applier.stateOf(store);
-            if (state.isPresent()) {
-                applier.cuts().keep(state.get().time(), store, state.get());
-                return state.get().time();
-            }
-            store.close();
-        }
-    }
-
-    /** The states of the past. */
-    public Cuts cuts() {
-        return applier.cuts();
-    }
-
-    /** The state of a time, where it is kept. The caller closes it. */
-    public Optional<View> at(long time) {
-        Cuts cuts = applier.cuts();
-        return cuts.get(time).map(cut -> {
-            AtomicBoolean closed = new AtomicBoolean();
-            return new View(cut.store(), cut.state(), learned, shown, () -> {
-                if (closed.compareAndSet(false, true)) {
-                    cuts.release(cut);
-                }
-            });
-        });
-    }
-
-    /** The same with what a transaction has written laid over it. */
-    public View open(Overlay overlay) {
-        while (true) {
-            ReadView store = engine.read(overlay);
+            ReadView store = engine.read();
             try {
                 Optional<AppliedState> state = applier.stateOf(store);
                 if (state.isPresent()) {
@@ -146,12 +111,33 @@ public final class Views {
                     store = null;
                     return view;
                 }
-                // Two batches were written between the snapshot and the look at the state: take a newer snapshot.
+                // Two batches were applied since the snapshot was taken, so its state is gone.
             } finally {
                 if (store != null) {
                     store.close();
                 }
             }
         }
+    }
+
+    public SnapshotHistory history() {
+        return applier.history();
+    }
+
+    /** The transactions that are prepared and undecided now. */
+    public List<PreparedTransaction> prepared() {
+        return applier.state().prepared();
+    }
+
+    /** The state of a time, where it is kept. The caller closes it. */
+    public Optional<View> at(long time) {
+        return history().acquire(time).map(snapshot -> {
+            AtomicBoolean closed = new AtomicBoolean();
+            return new View(snapshot.store(), snapshot.state(), learned, shown, () -> {
+                if (closed.compareAndSet(false, true)) {
+                    snapshot.release();
+                }
+            });
+        });
     }
 }

@@ -273,10 +273,15 @@ public final class ChangeList {
 
     /** A row that says nothing but its time. */
     void noop(Namespace namespace, BsonDocument message) {
+        noop(namespace, Optional.empty(), message);
+    }
+
+    /** Adds a no-op entry, which migrations of the given collection read. */
+    public void noop(Namespace namespace, Optional<UUID> collection, BsonDocument message) {
         row(new OplogRow.Header(
                 OplogRow.Kind.NOOP,
                 namespace,
-                Optional.empty(),
+                collection,
                 Optional.empty(),
                 Optional.empty(),
                 statement,

@@ -1,6 +1,8 @@
 package io.ostraka.node.write;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.CollectionEntry;
 import java.util.Optional;
@@ -63,5 +65,11 @@ public enum DocumentOwnership {
     /** @throws io.ostraka.core.error.CommandException 61 ShardKeyNotFound where it has none */
     public static Optional<byte[]> shardKey(CollectionEntry collection, RawDocument document) {
         return collection.ownership().map(ownership -> ownership.key().keyOf(document));
+    }
+
+    /** The error that makes a router repeat an update or upsert in a transaction across shards. */
+    public static CommandException wouldChangeOwningShard() {
+        return ErrorCode.WOULD_CHANGE_OWNING_SHARD.because(
+                "The document's new shard key value belongs to another shard. Send the update through a router.");
     }
 }

@@ -9,7 +9,9 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.node.change.Proposal;
 import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.lock.LockTables;
 import io.ostraka.replication.Fate;
+import io.ostraka.replication.Leadership;
 import io.ostraka.replication.ReplicaGroup;
 import io.ostraka.storage.DiskReserve;
 import java.util.ArrayList;
@@ -26,12 +28,14 @@ public final class Proposer {
     private final ReplicaGroup group;
     private final HybridClock clock;
     private final DiskReserve reserve;
+    private final PendingProposals pending;
     private final WriteGate gate = new WriteGate();
 
     public Proposer(ReplicaGroup group, HybridClock clock, DiskReserve reserve) {
         this.group = group;
         this.clock = clock;
         this.reserve = reserve;
+        pending = new PendingProposals(clock);
     }
 
     /** The leader's hybrid reading. */
@@ -108,6 +112,7 @@ public final class Proposer {
         operation.proposes();
         List<byte[]> proposals = new ArrayList<>();
         CompletableFuture<Fate> fate = null;
+        PendingProposals.Pending tracked = pending.add(locks.leadership());
         try {
             proposals.add(encode(changes));
             company.changes().forEach(each -> proposals.add(encode(each)));
@@ -115,11 +120,15 @@ public final class Proposer {
             // A refusal releases the locks and wakes the writers that joined this proposal.
             fate = CompletableFuture.completedFuture(new Fate.Refused(ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
                     "The server has too little memory for this write. Retry later.")));
+        } catch (RuntimeException e) {
+            tracked.ended().complete(true);
+            throw e;
         }
         if (fate == null) {
             fate = group.propose(locks.leadership(), proposals);
         }
         CompletableFuture<Fate> released = fate.whenComplete((known, _) -> {
+            tracked.ended().complete(true);
             if (known != null) {
                 settled.accept(known);
             }
@@ -128,6 +137,19 @@ public final class Proposer {
         });
         company.follow(released);
         await(locks, released, changes, operation);
+    }
+
+    /**
+     * Returns a time of at least {@code least} up to which all writes are applied. Later writes of this primary get later
+     * times. A new primary is bound only after a later write has replicated; see {@link #confirmLeadership}.
+     */
+    public long closeTime(long least, Leadership leadership, Operation operation) {
+        return pending.closeTime(least, leadership, operation);
+    }
+
+    /** Replicates an empty write, which fails if another member has become primary. */
+    public void confirmLeadership(LockTables locks, Operation operation) {
+        propose(locks.begin(), new ChangeList(0, false), operation, _ -> {});
     }
 
     private byte[] encode(ChangeList changes) {

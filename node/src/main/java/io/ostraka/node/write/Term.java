@@ -21,6 +21,7 @@ public final class Term {
     private final Map<Integer, AtomicLong> lastRecord = new ConcurrentHashMap<>();
     private final AtomicInteger lastIdent;
     private final int firstIdent;
+    private final WriteAttempts attempts;
     private final SessionCache sessions = new SessionCache();
     private final WaitingEdits waiting = new WaitingEdits();
     private final AtomicLong lastMany = new AtomicLong();
@@ -31,12 +32,17 @@ public final class Term {
         try (View view = views.open()) {
             prepared = new PreparedLocks(locks, view);
             firstIdent = prepared.highestIdent();
+            attempts = new WriteAttempts(view.time());
             lastIdent = new AtomicInteger(firstIdent);
         }
     }
 
     public Leadership leadership() {
         return locks.leadership();
+    }
+
+    public WriteAttempts attempts() {
+        return attempts;
     }
 
     public LockTables locks() {

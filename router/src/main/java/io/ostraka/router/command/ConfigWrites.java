@@ -47,6 +47,7 @@ final class ConfigWrites {
             "movePlans",
             "placementHistory",
             "preparedParts",
+            "transaction_coordinators",
             "preparedTransactions",
             "rangeDeletions",
             "receipts",

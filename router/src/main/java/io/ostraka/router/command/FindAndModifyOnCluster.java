@@ -1,7 +1,5 @@
 package io.ostraka.router.command;
 
-import static io.ostraka.core.error.ErrorCode.WRITE_CONFLICT;
-
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
@@ -9,6 +7,7 @@ import io.ostraka.command.request.FindAndModifyRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
@@ -18,11 +17,14 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
+import io.ostraka.router.gather.ShardAnswer;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Target;
 import io.ostraka.router.target.Targeter;
+import io.ostraka.router.write.ConflictBackoff;
 import io.ostraka.router.write.Picker;
+import io.ostraka.router.write.ShardKeyUpdates;
 import io.ostraka.router.write.UpsertDocuments;
 import io.ostraka.router.write.WriteTargets;
 import java.util.List;
@@ -35,7 +37,6 @@ import java.util.Set;
  * the sort's order of all shards. A document that is gone by then is picked anew.
  */
 final class FindAndModifyOnCluster implements Command<FindAndModifyRequest> {
-    private static final int PICKS = 100;
 
     private final ClusterServices services;
     private final ConfigPassage config;
@@ -78,35 +79,48 @@ final class FindAndModifyOnCluster implements Command<FindAndModifyRequest> {
                 FilterParser.parse(request.query().toBson(), Variables.of(request.let(), services.context(operation)));
         return services.retry().run(namespace, operation, routing -> {
             Routing located = request.upsert() ? services.cache().orCreated(routing, operation) : routing;
-            return modify(request, filter, located, operation);
+            ConflictBackoff backoff = new ConflictBackoff(services.ids(), operation);
+            while (true) {
+                Optional<RawDocument> reply = modify(request, filter, located, operation);
+                if (reply.isPresent()) {
+                    return reply.get();
+                }
+                backoff.pause();
+            }
         });
     }
 
-    private RawDocument modify(FindAndModifyRequest request, Filter filter, Routing routing, Operation operation) {
+    /** Returns empty after a conflict with a concurrent write. */
+    private Optional<RawDocument> modify(
+            FindAndModifyRequest request, Filter filter, Routing routing, Operation operation) {
         if (routing.isNowhere()) {
-            return nothing(request);
+            return Optional.of(nothing(request));
         }
         Optional<ShardId> owner = owner(request, filter, routing);
         if (owner.isPresent()) {
-            return send(Forward.of(operation), routing, owner.get(), operation);
+            return send(toShard(Forward.of(operation), routing, owner.get(), operation), routing, operation);
         }
         Target target = Targeter.of(routing, filter, request.collation());
         Picker.Query query = new Picker.Query(request.query(), filter, request.sort(), request.collation());
-        for (int picks = 0; picks < PICKS; picks++) {
-            Optional<Picker.Found> found = picker.pick(routing, target.shards(), query, 0, operation);
-            if (found.isEmpty()) {
-                return request.upsert() ? upsert(request, routing, operation) : nothing(request);
-            }
-            RawBuilder narrowed = Forward.without(operation.request(), Set.of("query", "sort", "upsert"))
-                    .put("query", found.get().filter(request.query()));
-            RawDocument reply = send(narrowed, routing, found.get().shard(), operation);
-            if (touched(reply)) {
-                return reply;
-            }
+        Picker.Pick pick = picker.pick(
+                routing,
+                target.shards(),
+                request.upsert()
+                        ? Optional.of(() -> upsert(request, routing, operation).shard())
+                        : Optional.empty(),
+                query,
+                0,
+                operation);
+        if (pick.found().isEmpty()) {
+            return request.upsert()
+                    ? send(pick.fence(upsert(request, routing, operation)), routing, operation)
+                    : Optional.of(nothing(request));
         }
-        throw WRITE_CONFLICT.because(
-                "findAndModify failed repeatedly because matching documents were modified concurrently. "
-                        + "Retry the operation.");
+        Picker.Found found = pick.found().get();
+        RawBuilder narrowed = Forward.without(operation.request(), Set.of("query", "sort", "upsert"))
+                .put("query", found.filter(request.query()));
+        return send(pick.fence(toShard(narrowed, routing, found.shard(), operation)), routing, operation)
+                .filter(reply -> touched(reply) || operation.isInTransaction());
     }
 
     /** The one shard that can do it all. */
@@ -123,7 +137,7 @@ final class FindAndModifyOnCluster implements Command<FindAndModifyRequest> {
     }
 
     /** Its shard makes the same document, as its query then names the {@code _id}. */
-    private RawDocument upsert(FindAndModifyRequest request, Routing routing, Operation operation) {
+    private ShardRequest upsert(FindAndModifyRequest request, Routing routing, Operation operation) {
         RawDocument document = new UpsertDocuments(services, request.let(), operation)
                 .of(
                         request.query(),
@@ -140,19 +154,28 @@ final class FindAndModifyOnCluster implements Command<FindAndModifyRequest> {
                 .put("1", id)
                 .close()
                 .close();
-        return send(command, routing, table.ownerOf(table.key().keyOf(document)), operation);
+        return toShard(command, routing, table.ownerOf(table.key().keyOf(document)), operation);
     }
 
-    private RawDocument send(RawBuilder command, Routing routing, ShardId shard, Operation operation) {
+    private static ShardRequest toShard(RawBuilder command, Routing routing, ShardId shard, Operation operation) {
         routing.addVersions(command, shard);
         WriteTargets.addSession(command, operation);
         operation.proposes();
         boolean numbered = operation.options().txnNumber().isPresent();
-        ShardRequest request = new ShardRequest(shard, command.build(), Map.of(), numbered);
-        RawDocument reply = services.gather()
-                .replies(operation.database(), List.of(request), operation)
+        return new ShardRequest(shard, command.build(), Map.of(), numbered);
+    }
+
+    private Optional<RawDocument> send(ShardRequest request, Routing routing, Operation operation) {
+        ShardKeyUpdates keyUpdates = new ShardKeyUpdates(services, routing.namespace());
+        ShardAnswer answer = services.gather()
+                .ask(operation.database(), List.of(request), operation)
                 .getFirst();
-        return Forward.reply(reply);
+        if (answer instanceof ShardAnswer.Failed failed
+                && failed.error().code() == ErrorCode.WOULD_CHANGE_OWNING_SHARD) {
+            return keyUpdates.runInTransaction(request, operation);
+        }
+        keyUpdates.complete(answer.replyOrThrow(), operation);
+        return Optional.of(Forward.reply(answer.replyOrThrow()));
     }
 
     private static boolean touched(RawDocument reply) {

@@ -2,7 +2,6 @@ package io.ostraka.router.command;
 
 import static io.ostraka.core.error.ErrorCode.CANNOT_CREATE_INDEX;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
-import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION;
 
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.dispatch.Command;
@@ -148,11 +147,7 @@ final class IndexCommands {
             return everywhere(routing, Forward.of(operation).build(), operation);
         }
         if (operation.isInTransaction()) {
-            return on(
-                    Set.of(asked(routing, operation)),
-                    routing,
-                    Forward.of(operation).build(),
-                    operation);
+            return on(Set.of(one(routing)), routing, Forward.of(operation).build(), operation);
         }
         Generation generation = routing.table().get().generation();
         BsonDocument order = new ChangeCollectionRequest(
@@ -162,20 +157,6 @@ final class IndexCommands {
         Map<ShardId, RawDocument> answers = new LinkedHashMap<>();
         replies.forEach((shard, reply) -> answers.put(new ShardId(shard), RawDocument.of(reply.asDocument())));
         return united(answers, operation);
-    }
-
-    /**
-     * Who tells a transaction whether indexes of a tracked collection are missing. It is there already, so none can be made;
-     * all its shards have the same ones, and the transaction can ask only its own.
-     */
-    private ShardId asked(Routing routing, Operation operation) {
-        ShardId shard = services.gather().transactions().shard(operation).orElseGet(() -> one(routing));
-        if (!routing.shards().contains(shard)) {
-            throw OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
-                    "Cannot create new indexes on existing collection %s in a multi-document transaction.",
-                    routing.namespace());
-        }
-        return shard;
     }
 
     /** The client's command by its one name, with nothing that is only between it and this router. */

@@ -4,21 +4,20 @@ import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSAC
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandDecorator;
+import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.placement.ShardId;
-import io.ostraka.router.gather.RoutedTransactions;
+import io.ostraka.router.transaction.RoutedTransaction;
+import io.ostraka.router.transaction.RoutedTransactions;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.bson.BsonNumber;
 
-/**
- * A command that may be a statement of a transaction on a cluster. Replies tell which shard has it, so that the commit may
- * come through another router.
- *
- * @param <R> the request
- */
+/** Runs a command as a statement of a transaction. An error aborts all participants; a reply carries the recovery token. */
 public final class RoutedStatement<R> implements CommandDecorator<R> {
     private static final Set<String> ALLOWED = Set.of(
             "aggregate",
@@ -36,6 +35,8 @@ public final class RoutedStatement<R> implements CommandDecorator<R> {
 
     /** {@code bulkWrite} and its result cursor belong to the admin database. */
     private static final Set<String> ON_ADMIN = Set.of("bulkWrite", "getMore", "killCursors");
+
+    private static final int SNAPSHOT_ATTEMPTS = 10;
 
     private final RoutedTransactions transactions;
     private final Command<R> inner;
@@ -75,16 +76,45 @@ public final class RoutedStatement<R> implements CommandDecorator<R> {
             throw OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
                     "Cannot perform operations on the collections of '%s' in a transaction", operation.database());
         }
-        transactions.arrive(operation);
-        RawDocument reply = inner.run(request, operation);
-        Optional<ShardId> shard = transactions.shard(operation);
-        return shard.isEmpty()
-                ? reply
-                : new RawBuilder(reply.size() + 64)
-                        .elements(reply)
-                        .openDocument("recoveryToken")
-                        .put("recoveryShardId", shard.get().name())
-                        .close()
-                        .build();
+        if (operation.options().writeConcern().isPresent()) {
+            throw ErrorCode.INVALID_OPTIONS.because(
+                    "writeConcern is not allowed within a multi-statement transaction; specify it on commitTransaction");
+        }
+        RoutedTransaction transaction = transactions.startOrContinue(operation);
+        RawDocument reply = transaction.exclusively(operation, () -> runOrAbort(transaction, request, operation));
+        RawBuilder result = new RawBuilder(reply.size() + 64).elements(reply).openDocument("recoveryToken");
+        transaction.coordinator().ifPresent(shard -> result.put("recoveryShardId", shard.name()));
+        return result.close().build();
+    }
+
+    private RawDocument runOrAbort(RoutedTransaction transaction, R request, Operation operation) {
+        transaction.checkOpen();
+        for (int attempt = 1; ; attempt++) {
+            try {
+                RawDocument reply = inner.run(request, operation);
+                boolean writeError = reply.find("writeErrors") != null
+                        || (reply.get("nErrors") instanceof BsonNumber count && count.intValue() > 0);
+                Optional<CommandException> failure = transaction.failure();
+                if (failure.isPresent()
+                        && (!writeError || RetryLabels.isTransient(failure.get().code()))) {
+                    throw failure.get();
+                }
+                if (writeError) {
+                    transactions.committer().abortImplicitly(transaction, "writeError");
+                }
+                return reply;
+            } catch (CommandException error) {
+                boolean first = operation.options().transaction() == Operation.InTransaction.STARTS;
+                if (!first
+                        || attempt == SNAPSHOT_ATTEMPTS
+                        || !transactions.committer().restart(transaction, error)) {
+                    transactions.committer().abortImplicitly(transaction, error.codeName());
+                    throw error;
+                }
+            } catch (RuntimeException | Error unexpected) {
+                transactions.committer().abortImplicitly(transaction, "InternalError");
+                throw unexpected;
+            }
+        }
     }
 }

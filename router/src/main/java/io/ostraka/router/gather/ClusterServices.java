@@ -14,6 +14,7 @@ import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.SpillSpace;
 import io.ostraka.router.remote.ConfigServers;
 import io.ostraka.router.remote.Shards;
+import io.ostraka.router.remote.Threads;
 import io.ostraka.router.routing.RoutingCache;
 import java.util.ArrayList;
 import java.util.List;

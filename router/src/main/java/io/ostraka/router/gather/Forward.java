@@ -2,6 +2,7 @@ package io.ostraka.router.gather;
 
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.QueryRules;
+import io.ostraka.command.transaction.ParticipantOptions;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -40,7 +41,9 @@ public final class Forward {
         RawBuilder own = new RawBuilder(reply.size());
         RawCursor field = reply.cursor();
         while (field.next()) {
-            if (!field.nameEquals("$clusterTime") && !field.nameEquals("operationTime")) {
+            if (!field.nameEquals("$clusterTime")
+                    && !field.nameEquals("operationTime")
+                    && !field.nameEquals(ParticipantOptions.FIELD)) {
                 own.element(field);
             }
         }

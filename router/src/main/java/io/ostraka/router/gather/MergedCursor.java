@@ -5,6 +5,7 @@ import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
+import io.ostraka.router.remote.Threads;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

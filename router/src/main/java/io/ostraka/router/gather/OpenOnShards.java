@@ -7,6 +7,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.router.remote.Shards;
+import io.ostraka.router.remote.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

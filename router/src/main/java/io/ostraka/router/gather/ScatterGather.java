@@ -5,6 +5,10 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.router.remote.Shards;
+import io.ostraka.router.remote.Threads;
+import io.ostraka.router.transaction.RoutedTransaction;
+import io.ostraka.router.transaction.RoutedTransactions;
+import io.ostraka.wire.replicaset.HedgedReads;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.List;
 import java.util.Optional;
@@ -14,15 +18,26 @@ import java.util.concurrent.Callable;
 public final class ScatterGather {
     private final Shards shards;
     private final Threads threads;
-    private final RoutedTransactions transactions = new RoutedTransactions();
+    private final RoutedTransactions transactions;
+    private final ReadTimes times;
+    private final HedgedReads hedging = new HedgedReads();
     private final TargetCounters targets = new TargetCounters();
 
-    public ScatterGather(Shards shards, Threads threads) {
+    public ScatterGather(Shards shards, Threads threads, RoutedTransactions transactions, ReadTimes times) {
+        this.transactions = transactions;
+        this.times = times;
         this.shards = shards;
         this.threads = threads;
     }
 
-    /** Which transaction runs on which shard. */
+    public ReadTimes times() {
+        return times;
+    }
+
+    public HedgedReads hedging() {
+        return hedging;
+    }
+
     public RoutedTransactions transactions() {
         return transactions;
     }
@@ -34,7 +49,31 @@ public final class ScatterGather {
 
     /** The answers in the order of the requests; errors are answers too. */
     public List<ShardAnswer> ask(String database, List<ShardRequest> asked, Operation operation) {
-        List<ShardRequest> requests = operation.isInTransaction() ? transactions.bind(asked, operation) : asked;
+        times.checkReadConcern(operation);
+        if (!operation.isInTransaction()) {
+            return send(database, times.forCausalRead(asked, operation), operation);
+        }
+        RoutedTransaction transaction = transactions.get(operation);
+        transaction.chooseTime(asked.size(), times::next);
+        List<ShardRequest> statements = asked.stream()
+                .map(request -> new ShardRequest(
+                        request.shard(),
+                        transaction.statementFor(request.shard(), request.command()),
+                        request.sequences(),
+                        false))
+                .toList();
+        List<ShardAnswer> answers = send(database, statements, operation);
+        for (int i = 0; i < answers.size(); i++) {
+            switch (answers.get(i)) {
+                case ShardAnswer.Done done -> transaction.onReply(done.shard(), done.reply());
+                case ShardAnswer.Failed failed ->
+                    transaction.onError(failed.shard(), statements.get(i).command(), failed.error());
+            }
+        }
+        return answers;
+    }
+
+    private List<ShardAnswer> send(String database, List<ShardRequest> requests, Operation operation) {
         return threads.all(requests.stream()
                 .<Callable<ShardAnswer>>map(request -> () -> one(database, request, operation))
                 .toList());
@@ -60,9 +99,9 @@ public final class ScatterGather {
         try {
             ReplicaSetClient set = shards.get(request.shard(), operation);
             if (request.read()) {
-                targets.read(operation);
+
                 ReplicaSetClient.ReadReply answer =
-                        set.read(database, request.command(), request.sequences(), operation);
+                        set.read(database, request.command(), request.sequences(), hedging, operation);
                 return new ShardAnswer.Done(request.shard(), answer.host().map(set::only), answer.reply());
             }
             RawDocument reply =
@@ -72,16 +111,8 @@ public final class ScatterGather {
             if (failed.code() == ErrorCode.HOST_UNREACHABLE) {
                 shards.forget(request.shard());
             }
-            if (operation.isInTransaction() && (StaleRetry.isStale(failed) || isViewAtStart(request, failed))) {
-                transactions.mayBeginAnew(operation);
-            }
+
             return new ShardAnswer.Failed(request.shard(), failed);
         }
-    }
-
-    /** The transaction was begun where the view is known, which may not be where the documents are. */
-    private static boolean isViewAtStart(ShardRequest request, CommandException failed) {
-        return failed.code() == ErrorCode.COMMAND_ON_SHARDED_VIEW_NOT_SUPPORTED_ON_MONGOD
-                && request.command().find("startTransaction") != null;
     }
 }

@@ -1,5 +1,6 @@
 package io.ostraka.router.gather;
 
+import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -112,7 +113,7 @@ public final class ShardCursor {
         }
         waitMillis.ifPresent(millis -> getMore.put("maxTimeMS", millis));
         if (operation.isInTransaction()) {
-            RoutedTransactions.addFields(getMore, operation);
+            TransactionId.of(operation).addTo(getMore);
         }
         RawDocument reply = set.run(database, getMore.build(), Map.of(), false, operation);
         take(reply.find("cursor").document(), "nextBatch");

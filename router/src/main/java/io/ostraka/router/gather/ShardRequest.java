@@ -31,4 +31,8 @@ public record ShardRequest(
     public static ShardRequest order(ShardId shard, RawDocument command) {
         return new ShardRequest(shard, command, Map.of(), false);
     }
+
+    public ShardRequest withCommand(RawDocument other) {
+        return new ShardRequest(shard, other, sequences, repeatable, read);
+    }
 }

@@ -1,7 +1,5 @@
 package io.ostraka.router.gather;
 
-import io.ostraka.core.bson.RawCursor;
-import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.routing.Routing;
 import java.util.EnumMap;
@@ -9,7 +7,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 
@@ -38,7 +35,6 @@ public final class TargetCounters {
     }
 
     private final Map<Kind, Map<Reach, LongAdder>> counts = new EnumMap<>(Kind.class);
-    private final LongAdder hedgesAsked = new LongAdder();
 
     TargetCounters() {
         for (Kind kind : Kind.values()) {
@@ -67,19 +63,6 @@ public final class TargetCounters {
         return targets.containsAll(routing.shards()) ? Reach.ALL : Reach.MANY;
     }
 
-    /** Counts a read of a shard if its client would have had two members asked. */
-    void read(Operation operation) {
-        operation.options().readPreference().ifPresent(preference -> {
-            RawCursor hedge = preference.find("hedge");
-            if (hedge != null
-                    && hedge.isDocument()
-                    && new BsonDocument("enabled", BsonBoolean.TRUE)
-                            .equals(hedge.document().toBson())) {
-                hedgesAsked.increment();
-            }
-        });
-    }
-
     /** {@code {find: {allShards, manyShards, oneShard, unsharded}, insert: …}}. */
     public BsonDocument toBson() {
         BsonDocument all = new BsonDocument();
@@ -89,12 +72,5 @@ public final class TargetCounters {
             all.append(kind.name().toLowerCase(Locale.ROOT), each);
         });
         return all;
-    }
-
-    /** {@code serverStatus.hedgingMetrics}: no read is sent to two members. */
-    public BsonDocument hedging() {
-        return new BsonDocument("numTotalOperations", new BsonInt64(hedgesAsked.sum()))
-                .append("numTotalHedgedOperations", new BsonInt64(0))
-                .append("numAdvantageouslyHedgedOperations", new BsonInt64(0));
     }
 }

@@ -38,6 +38,14 @@ final class BatchResult {
                 .forEach(statement -> retried.put(statement.asNumber().intValue(), statement));
     }
 
+    void addMatched(long count) {
+        matched += count;
+    }
+
+    boolean hasErrors() {
+        return !errors.isEmpty();
+    }
+
     void upserted(int index, BsonValue id) {
         upserted.put(index, id);
     }
@@ -89,5 +97,13 @@ final class BatchResult {
 
     private static BsonValue number(long value) {
         return value <= Integer.MAX_VALUE ? new BsonInt32((int) value) : new BsonInt64(value);
+    }
+
+    /** Reports inserts that ran in parallel as if they had stopped at the first error. */
+    void stopAtFirstInsertError() {
+        if (!errors.isEmpty()) {
+            matched = errors.firstKey();
+            errors.tailMap(errors.firstKey(), false).clear();
+        }
     }
 }

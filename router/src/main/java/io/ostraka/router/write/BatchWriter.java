@@ -1,9 +1,8 @@
 package io.ostraka.router.write;
 
-import static io.ostraka.core.error.ErrorCode.WRITE_CONFLICT;
-
 import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.command.request.CollectionUuid;
+import io.ostraka.command.transaction.ParticipantReply;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -11,11 +10,13 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
+import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.ShardAnswer;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.gather.StaleRetry;
 import io.ostraka.router.gather.TargetCounters;
 import io.ostraka.router.routing.Routing;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,14 +24,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.BsonValue;
 
 /** Sends one write command's statements to their shards until each is done or has failed. One thread, once. */
 public final class BatchWriter {
-    /** How often a document is picked for one statement when others take it away each time. */
-    private static final int PICKS = 100;
 
     private final ClusterServices services;
     private final Namespace namespace;
@@ -42,7 +43,9 @@ public final class BatchWriter {
     private Routing routing;
     private CommandException stale;
     private int staleInARow;
-    private int picks;
+    private final ConflictBackoff backoff;
+    private final OrderedInserts inserts;
+    private final ShardKeyUpdates keyUpdates;
     private int refreshes;
     private final Set<ShardId> asked = new HashSet<>();
 
@@ -60,6 +63,9 @@ public final class BatchWriter {
         this.ordered = ordered;
         this.operation = operation;
         this.result = new BatchResult(counts);
+        backoff = new ConflictBackoff(services.ids(), operation);
+        inserts = new OrderedInserts(services, this::route, operation);
+        keyUpdates = new ShardKeyUpdates(services, namespace);
         for (int i = 0; i < statements.size(); i++) {
             pending.add(i);
         }
@@ -67,21 +73,53 @@ public final class BatchWriter {
 
     public RawDocument run() {
         routing = located(services.cache().get(namespace, operation));
-        while (!pending.isEmpty()) {
+        while (!pending.isEmpty() && !hasAborted()) {
             operation.checkAlive();
             stale = null;
             int before = pending.size();
-            if (ordered) {
-                next();
-            } else {
+            // In a transaction any error discards all inserts, so they need no order between shards.
+            if (!ordered || (operation.isInTransaction() && kind() == TargetCounters.Kind.INSERT)) {
                 all();
+            } else if (!insertTogether()) {
+                next();
+            }
+            if (pending.size() < before) {
+                backoff.reset();
             }
             if (stale != null) {
                 refresh(pending.size() < before);
             }
         }
         services.gather().targets().count(kind(), routing, asked);
+        if (ordered && operation.isInTransaction() && kind() == TargetCounters.Kind.INSERT) {
+            result.stopAtFirstInsertError();
+        }
         return result.toReply();
+    }
+
+    private boolean hasAborted() {
+        return operation.isInTransaction() && result.hasErrors();
+    }
+
+    /** Returns whether the next documents of an ordered insert were sent to their shards in parallel. */
+    private boolean insertTogether() {
+        if (kind() != TargetCounters.Kind.INSERT || !routing.isSharded()) {
+            return false;
+        }
+        int first = pending.first();
+        try {
+            Optional<OrderedInserts.Inserted> inserted = inserts.insert(first, statements.size(), routing);
+            inserted.ifPresent(prefix -> {
+                result.add(prefix.reply().toBson());
+                result.addMatched(prefix.count());
+                asked.addAll(prefix.shards());
+                pending.headSet(first + prefix.count()).clear();
+            });
+            return inserted.isPresent();
+        } catch (CommandException unknown) {
+            // A write error would claim that the documents after it were not inserted.
+            throw ErrorCode.location(unknown.number(), "%s", unknown.getMessage());
+        }
     }
 
     private TargetCounters.Kind kind() {
@@ -156,11 +194,14 @@ public final class BatchWriter {
                 case Route.Again again -> stale = again.stale();
                 case Route.Refused refused -> fail(index, refused.error());
             }
+            if (hasAborted()) {
+                break;
+            }
             if (refreshes != begun) {
                 return; // the batches were made by an older routing than they would be sent with
             }
         }
-        if (!batches.isEmpty()) {
+        if (!batches.isEmpty() && (!hasAborted() || kind() == TargetCounters.Kind.INSERT)) {
             send(List.copyOf(batches.values()));
         }
     }
@@ -181,7 +222,7 @@ public final class BatchWriter {
         List<ShardAnswer> answers = ask(requests);
         for (int i = 0; i < batches.size(); i++) {
             if (answers.get(i) instanceof ShardAnswer.Done done) {
-                took(batches.get(i), done.reply().toBson());
+                took(batches.get(i), done.reply(), UnaryOperator.identity());
             }
         }
         // After what was done: an error that ends the command must know whether anything was.
@@ -193,14 +234,28 @@ public final class BatchWriter {
     }
 
     /** What a shard has done with a batch. */
-    private void took(ShardBatch batch, BsonDocument reply) {
-        List<Integer> indexes = batch.indexes();
+    private void took(ShardBatch batch, RawDocument raw, UnaryOperator<ShardRequest> fence) {
+        BsonDocument reply = Forward.reply(raw).toBson();
+        List<Integer> indexes = batch.indexes()
+                .subList(
+                        0,
+                        reply.getNumber(
+                                        ParticipantReply.PROCESSED,
+                                        new BsonInt32(batch.indexes().size()))
+                                .intValue());
+        try {
+            keyUpdates.complete(raw, operation);
+        } catch (CommandException error) {
+            fail(indexes.getLast(), error);
+            return;
+        }
         result.add(reply);
         for (BsonValue upsert : array(reply, "upserted")) {
             int at = upsert.asDocument().getNumber("index").intValue();
             result.upserted(indexes.get(at), upsert.asDocument().get("_id"));
         }
         Set<Integer> left = new HashSet<>();
+        List<ShardBatch> relocations = new ArrayList<>();
         boolean stopped = false;
         for (BsonValue value : array(reply, "writeErrors")) {
             BsonDocument error = value.asDocument();
@@ -208,6 +263,9 @@ public final class BatchWriter {
             CommandException asException = CommandException.fromReply(error);
             if (StaleRetry.isStale(asException)) {
                 stale = asException;
+                left.add(indexes.get(at));
+            } else if (asException.code() == ErrorCode.WOULD_CHANGE_OWNING_SHARD) {
+                relocations.add(batch.only(at));
                 left.add(indexes.get(at));
             } else {
                 result.error(indexes.get(at), error);
@@ -221,6 +279,23 @@ public final class BatchWriter {
         if (stopped) {
             pending.clear();
         }
+        relocations.forEach(statement -> relocate(statement, fence));
+    }
+
+    /** Runs an update that moves its document to another shard. After a conflict the statement stays pending. */
+    private void relocate(ShardBatch statement, UnaryOperator<ShardRequest> fence) {
+        try {
+            keyUpdates
+                    .runInTransaction(fence.apply(statement.request(statements.field(), routing, operation)), operation)
+                    .filter(BatchWriter::matchedOrFailed)
+                    .ifPresentOrElse(reply -> took(statement, reply, fence), backoff::pause);
+        } catch (CommandException error) {
+            fail(statement.indexes().getFirst(), error);
+        }
+    }
+
+    private static boolean matchedOrFailed(RawDocument reply) {
+        return reply.find("n").int32() > 0 || reply.find("writeErrors") != null || reply.find("retriedStmtIds") != null;
     }
 
     private static BsonArray array(BsonDocument reply, String name) {
@@ -236,12 +311,7 @@ public final class BatchWriter {
         if (operation.isInTransaction() || batches == 1 && result.isUntouched()) {
             throw error;
         }
-        if (operation.options().txnNumber().isPresent() && RetryLabels.isRetryable(error.code())) {
-            // Drivers look for this on the whole command only, and then send it again with the same numbers. Built
-            // anew:
-            // the shard may say that nothing was written, but only it can know that of itself.
-            throw ErrorCode.location(error.number(), "%s", error.getMessage());
-        }
+
         for (int index : indexes) {
             fail(index, error);
             if (ordered) {
@@ -251,6 +321,14 @@ public final class BatchWriter {
     }
 
     private void fail(int index, CommandException error) {
+        if (operation.isInTransaction() && RetryLabels.isTransient(error.code())) {
+            throw error;
+        }
+        if (operation.options().txnNumber().isPresent() && RetryLabels.isRetryable(error.code())) {
+            // Drivers retry only a failed command. The shard's NoWritesPerformed label does not hold for the whole
+            // batch.
+            throw ErrorCode.location(error.number(), "%s", error.getMessage());
+        }
         result.error(index, error);
         pending.remove(index);
         if (ordered) {
@@ -264,21 +342,14 @@ public final class BatchWriter {
             throw new IllegalStateException("a batch takes its first statement");
         }
         operation.proposes();
-        ShardAnswer answer = ask(List.of(alone.request(statements.field(), routing, operation)))
+        ShardAnswer answer = ask(List.of(picked.pick().fence(alone.request(statements.field(), routing, operation))))
                 .getFirst();
         switch (answer) {
             case ShardAnswer.Done done -> {
-                BsonDocument reply = done.reply().toBson();
-                boolean gone = reply.getNumber("n").longValue() == 0
-                        && array(reply, "writeErrors").isEmpty();
-                if (!gone) {
-                    took(alone, reply);
-                } else if (++picks > PICKS) {
-                    fail(
-                            index,
-                            WRITE_CONFLICT.because(
-                                    "findAndModify failed repeatedly because matching documents were modified concurrently. "
-                                            + "Retry the operation."));
+                if (matchedOrFailed(done.reply()) || operation.isInTransaction()) {
+                    took(alone, done.reply(), picked.pick()::fence);
+                } else {
+                    backoff.pause();
                 }
             }
             case ShardAnswer.Failed failed -> failed(List.of(index), failed.error(), 1);

@@ -1,15 +1,18 @@
 package io.ostraka.router.write;
 
 import io.ostraka.command.request.ShardWriteRequests.HasRunRequest;
+import io.ostraka.command.transaction.RouterTimestamp;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.MergeOrder;
+import io.ostraka.router.gather.ReadTimes;
 import io.ostraka.router.gather.ScatterGather;
 import io.ostraka.router.gather.ShardAnswer;
 import io.ostraka.router.gather.ShardRequest;
@@ -17,8 +20,12 @@ import io.ostraka.router.routing.Routing;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.bson.BsonTimestamp;
 
 /** Finds, by a read on all shards concerned, the one document that a write of one document will touch. */
 public final class Picker {
@@ -59,30 +66,73 @@ public final class Picker {
     }
 
     /**
-     * Picks one. Where the statement is numbered and a shard has run it before, that shard, with a document that has
-     * nothing in it: whatever it is sent under that number, it answers with the first result.
+     * The result of a pick.
      *
-     * @param place the statement's place in its command
-     * @throws io.ostraka.core.error.CommandException 13388 where a shard is stale
+     * @param attempt for a retryable write, the attempt that the shards have promised to accept
      */
-    public Optional<Found> pick(Routing routing, Set<ShardId> targets, Query query, int place, Operation operation) {
+    public record Pick(Optional<Found> found, Optional<BsonTimestamp> attempt) {
+        /** Makes a write fail on a shard that a later attempt has contacted. */
+        public ShardRequest fence(ShardRequest write) {
+            return attempt.map(time -> write.withCommand(RouterTimestamp.ATTEMPT.addTo(write.command(), time)))
+                    .orElse(write);
+        }
+    }
+
+    /**
+     * Picks a document. If a shard has already run this retryable statement, the result is that shard with an empty
+     * document: it answers any write under that statement ID with the stored result.
+     *
+     * @param upsertShard where an upsert would insert, which can be outside the filter's shards
+     * @param place the statement's position in its command
+     * @throws io.ostraka.core.error.CommandException StaleConfig if the routing table is outdated
+     */
+    public Pick pick(
+            Routing routing,
+            Set<ShardId> targets,
+            Optional<Supplier<ShardId>> upsertShard,
+            Query query,
+            int place,
+            Operation operation) {
         Optional<MergeOrder> order = MergeOrder.of(query.sort, query.parsed, routing.collation(query.collation));
-        List<ShardRequest> requests = new ArrayList<>();
-        for (ShardId shard : targets) {
-            requests.add(ShardRequest.read(shard, find(routing, shard, query, order.isPresent(), operation)));
+        List<ShardRequest> finds = targets.stream()
+                .map(shard -> new ShardRequest(
+                        shard, find(routing, shard, query, order.isPresent(), operation), Map.of(), true))
+                .toList();
+        boolean retryable = operation.options().txnNumber().isPresent() && !operation.isInTransaction();
+        Optional<BsonTimestamp> attempt =
+                retryable ? Optional.of(services.gather().times().next()) : Optional.empty();
+        List<ShardRequest> requests = new ArrayList<>(finds);
+        if (attempt.isPresent()) {
+            RawDocument hasRun = RouterTimestamp.ATTEMPT.addTo(hasRun(place, operation), attempt.get());
+            Stream.concat(targets.stream(), upsertShard.flatMap(Picker::ifValid).stream())
+                    .distinct()
+                    .forEach(shard -> requests.add(new ShardRequest(shard, hasRun, Map.of(), true)));
         }
-        if (operation.options().txnNumber().isPresent() && !operation.isInTransaction()) {
-            targets.forEach(shard -> requests.add(ShardRequest.read(shard, hasRun(place, operation))));
-        }
-        List<ShardAnswer> answers = services.gather().ask(routing.namespace().database(), requests, operation);
+        String database = routing.namespace().database();
+        List<ShardAnswer> answers = services.gather().ask(database, requests, operation);
         ScatterGather.throwStale(answers);
-        Found best = null;
-        for (ShardAnswer answer : answers.subList(targets.size(), answers.size())) {
+        for (ShardAnswer answer : answers.subList(finds.size(), answers.size())) {
             if (answer.replyOrThrow().get("ran").asBoolean().getValue()) {
-                return Optional.of(new Found(answer.shard(), RawDocument.EMPTY));
+                return new Pick(Optional.of(new Found(answer.shard(), RawDocument.EMPTY)), attempt);
             }
         }
-        for (ShardAnswer answer : answers.subList(0, targets.size())) {
+        Optional<Found> found = first(answers.subList(0, finds.size()), order);
+        if (found.isEmpty() && finds.size() > 1 && !operation.isInTransaction()) {
+            // Only a common snapshot finds a document that a shard key update is moving between shards.
+            found = first(
+                    services.gather()
+                            .ask(
+                                    database,
+                                    ReadTimes.at(services.gather().times().next(), finds),
+                                    operation),
+                    order);
+        }
+        return new Pick(found, attempt);
+    }
+
+    private static Optional<Found> first(List<ShardAnswer> answers, Optional<MergeOrder> order) {
+        Found best = null;
+        for (ShardAnswer answer : answers) {
             RawCursor document = answer.replyOrThrow()
                     .find("cursor")
                     .document()
@@ -130,5 +180,14 @@ public final class Picker {
             find.element(let);
         }
         return routing.addVersions(find, shard).build();
+    }
+
+    /** An invalid new document is an error only if nothing matches. */
+    private static Optional<ShardId> ifValid(Supplier<ShardId> upsertShard) {
+        try {
+            return Optional.of(upsertShard.get());
+        } catch (CommandException invalid) {
+            return Optional.empty();
+        }
     }
 }

@@ -11,7 +11,7 @@ public sealed interface Route {
     record One(ShardId shard, RawDocument statement) implements Route {}
 
     /** To the shard where a document was picked for it. If that is gone by then, another must be picked. */
-    record Picked(ShardId shard, RawDocument statement) implements Route {}
+    record Picked(ShardId shard, RawDocument statement, Picker.Pick pick) implements Route {}
 
     /** To all these shards: it touches whatever matches. */
     record Many(Set<ShardId> shards, RawDocument statement) implements Route {}

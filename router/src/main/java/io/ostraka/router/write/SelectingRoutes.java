@@ -74,21 +74,18 @@ final class SelectingRoutes {
         if (statement.multi()) {
             return new Route.Many(target.shards(), statement.raw());
         }
-        Optional<Picker.Found> found = pick(statement, filter, index, target, routing);
-        if (found.isPresent()) {
-            return new Route.Picked(
-                    found.get().shard(), narrowed(statement, found.get().filter(statement.filter())));
-        }
-        return upsert.map(Supplier::get)
-                .<Route>map(made -> new Route.One(made.owner(table), made.statement()))
-                .orElseGet(Route.Nothing::new);
-    }
-
-    private Optional<Picker.Found> pick(
-            FilteredStatement statement, Filter filter, int index, Target target, Routing routing) {
         Picker.Query query = new Picker.Query(
                 statement.filter(), filter, statement.sort().orElse(RawDocument.EMPTY), statement.collation());
-        return picker.pick(routing, target.shards(), query, index, operation);
+        Picker.Pick pick = picker.pick(
+                routing, target.shards(), upsert.map(made -> () -> made.get().owner(table)), query, index, operation);
+        Optional<Picker.Found> found = pick.found();
+        if (found.isPresent()) {
+            return new Route.Picked(
+                    found.get().shard(), narrowed(statement, found.get().filter(statement.filter())), pick);
+        }
+        return upsert.map(Supplier::get)
+                .<Route>map(made -> new Route.Picked(made.owner(table), made.statement(), pick))
+                .orElseGet(Route.Nothing::new);
     }
 
     /** The statement for one document: it makes none, and its filter matches that one only. */

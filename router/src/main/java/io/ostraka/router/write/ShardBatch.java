@@ -67,4 +67,11 @@ final class ShardBatch {
         }
         command.close();
     }
+
+    /** Returns a batch with only the statement at a position. */
+    ShardBatch only(int position) {
+        ShardBatch single = new ShardBatch(shard);
+        single.add(indexes.get(position), statements.get(position));
+        return single;
+    }
 }

@@ -63,6 +63,7 @@ final class ClusterRole {
         });
         sections.put("sharding", () -> shard.get().summary());
         sections.put("shardingStatistics", this::statistics);
+        sections.put("twoPhaseCommitCoordinator", () -> shard.get().coordinatorStatistics());
     }
 
     private void follow(ShardServer.Parts parts) {

@@ -16,6 +16,8 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
+import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.catalog.MovePlan;
@@ -31,9 +33,11 @@ import io.ostraka.sharding.state.MigrationDonorState;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import io.ostraka.wire.replicaset.RetryPolicy;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.bson.BsonArray;
@@ -319,7 +323,10 @@ final class MigrationDonor {
 
     /** A prepared transaction holds its documents until its coordinator decides; nobody here can end it. */
     private void awaitDecided() {
-        while (parts.member().term().locks().isHeldPrepared(ident(), range)) {
+        LockTables locks = parts.member().term().locks();
+        // Waiting for later ones too would starve the migration under load.
+        Set<LockSet> prepared = locks.preparedIn(ident(), range);
+        while (!Collections.disjoint(prepared, locks.preparedIn(ident(), range))) {
             awaitPull(() -> false, DECISION_LOOKS_MILLIS);
             awaitCaughtUp();
         }
@@ -357,7 +364,7 @@ final class MigrationDonor {
         } catch (CommandException e) {
             pull.unblock();
             unblock(MigrationDonorState.FOLLOWING);
-            if (e.code() == ErrorCode.MAX_TIME_MS_EXPIRED || e.code() == ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS) {
+            if (e.code() == ErrorCode.MAX_TIME_MS_EXPIRED) {
                 return false;
             }
             throw e;

@@ -141,7 +141,7 @@ final class MigrationFeed {
             OplogBatch batch = batch(from);
             pull.caughtUp(batch.count() < parts.limits().lagRows());
             boolean mustTell = !request.drained() && pull.blockedAt() >= 0 && batch.upTo() >= pull.blockedAt();
-            if (batch.count() > 0 || mustTell || poll.hasPassed()) {
+            if (!batch.isEmpty() || mustTell || poll.hasPassed()) {
                 return batch.finish().put("blockedAt", pull.blockedAt()).build();
             }
             // Nothing up to there concerns the move, so it need not be read again.

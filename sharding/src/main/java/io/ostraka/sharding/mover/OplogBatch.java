@@ -53,6 +53,10 @@ public final class OplogBatch {
                 scanned++;
                 if (isWriteTo(collection, entry.header())) {
                     translator.accept(batch, entry);
+                } else if (entry.header().kind() == OplogRow.Kind.NOOP
+                        && entry.header().collection().equals(Optional.of(collection))) {
+                    // An upsert that inserted on another shard left only its result here.
+                    batch.addSession(entry.header());
                 }
             }
             batch.upTo = Math.max(after, view.time());
@@ -79,6 +83,10 @@ public final class OplogBatch {
     /** Adds the session record if the entry belongs to a retryable write. */
     public void addSession(OplogRow.Header header) {
         header.statement().ifPresent(statement -> sessions.add(statement.lsid()));
+    }
+
+    public boolean isEmpty() {
+        return count == 0 && sessions.bytes() == 0;
     }
 
     /** The number of changes. */

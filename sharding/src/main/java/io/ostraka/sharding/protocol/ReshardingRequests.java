@@ -300,4 +300,54 @@ public final class ReshardingRequests {
             return new BsonDocument("shard", new BsonString(shard.name())).append("at", new BsonInt64(at));
         }
     }
+
+    /** Coordinator to shard: measures its part of a collection for a dry run. */
+    public record ReshardEstimateRequest(Namespace namespace, ShardKey key) {
+        public static final String NAME = "_shardsvrReshardEstimate";
+
+        public static ReshardEstimateRequest parse(Fields fields) {
+            return new ReshardEstimateRequest(
+                    Namespace.parse(fields.ownString()),
+                    ShardKey.of(fields.requiredDocument("key").toBson()));
+        }
+
+        public BsonDocument toBson() {
+            return new BsonDocument(NAME, new BsonString(namespace.toString())).append("key", key.toBson());
+        }
+    }
+
+    /** A shard's free disk space, the size of its part of a collection, and a sample of it. */
+    public record ReshardEstimateReply(long freeBytes, long documents, long dataBytes, List<Sample> samples) {
+        /** One document's new shard key, its size, and the size and number of its index entries. */
+        public record Sample(BsonBinary key, int dataBytes, int indexBytes, int indexEntries) {}
+
+        public static ReshardEstimateReply parse(BsonDocument reply) {
+            return new ReshardEstimateReply(
+                    reply.getInt64("freeBytes").getValue(),
+                    reply.getInt64("documents").getValue(),
+                    reply.getInt64("dataBytes").getValue(),
+                    reply.getArray("samples").stream()
+                            .map(BsonValue::asDocument)
+                            .map(sample -> new Sample(
+                                    sample.getBinary("key"),
+                                    sample.getInt32("data").getValue(),
+                                    sample.getInt32("index").getValue(),
+                                    sample.getInt32("entries").getValue()))
+                            .toList());
+        }
+
+        public BsonDocument toBson() {
+            return new BsonDocument("freeBytes", new BsonInt64(freeBytes))
+                    .append("documents", new BsonInt64(documents))
+                    .append("dataBytes", new BsonInt64(dataBytes))
+                    .append(
+                            "samples",
+                            new BsonArray(samples.stream()
+                                    .map(sample -> new BsonDocument("key", sample.key())
+                                            .append("data", new BsonInt32(sample.dataBytes()))
+                                            .append("index", new BsonInt32(sample.indexBytes()))
+                                            .append("entries", new BsonInt32(sample.indexEntries())))
+                                    .toList()));
+        }
+    }
 }

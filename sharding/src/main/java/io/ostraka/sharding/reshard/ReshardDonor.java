@@ -3,7 +3,6 @@ package io.ostraka.sharding.reshard;
 import static io.ostraka.core.error.ErrorCode.BACKGROUND_OPERATION_IN_PROGRESS_FOR_NAMESPACE;
 import static io.ostraka.core.error.ErrorCode.HOST_UNREACHABLE;
 import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
-import static io.ostraka.core.error.ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.RESHARDING_CRITICAL_SECTION_TIMEOUT;
 
 import io.ostraka.core.error.CommandException;
@@ -214,7 +213,7 @@ final class ReshardDonor implements AutoCloseable {
                     .drain(entry.ident(), all(entry.ownership().orElseThrow().key()), draining);
         } catch (CommandException e) {
             unblock(id, attempt, operation);
-            throw e.code() == MAX_TIME_MS_EXPIRED || e.code() == PREPARED_TRANSACTION_IN_PROGRESS ? late() : e;
+            throw e.code() == MAX_TIME_MS_EXPIRED ? late() : e;
         }
         try (View view = parts.member().view()) {
             CollectionEntry entry = view.catalog().find(donated.plan().uuid()).orElseThrow(ReshardDonor::late);

@@ -105,7 +105,7 @@ final class ReshardFeed {
             CompletableFuture<Void> ring = donated.bell().next();
             OplogBatch batch = batch(from);
             boolean isLast = donated.blockedAt() > after && batch.upTo() >= donated.blockedAt();
-            if (batch.count() > 0 || isLast || poll.hasPassed()) {
+            if (!batch.isEmpty() || isLast || poll.hasPassed()) {
                 return batch.finish().put("more", batch.hasMore()).build();
             }
             // Nothing up to there concerns the resharding, so it need not be read again.

@@ -11,6 +11,7 @@ import io.ostraka.sharding.protocol.ReshardingRequests.ReshardBlockRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardDecideRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardDonateRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardDrainRequest;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardEstimateRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardForgetRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardPageRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardProgressRequest;
@@ -51,11 +52,17 @@ import org.bson.BsonDocument;
 public final class Resharder implements AutoCloseable {
     private final MoverParts parts;
     private final ReshardDonor donor;
+    private final KeySample sample;
     private final ReshardRecipient recipient;
 
     public Resharder(MoverParts parts, Supplier<Optional<ShardIdentity>> identity) {
         this.parts = parts;
         donor = new ReshardDonor(parts);
+        sample = new KeySample(
+                parts.member().views(),
+                parts.member().parts().indexer(),
+                parts.member().settings().ids(),
+                parts.member()::disk);
         recipient = new ReshardRecipient(parts, identity);
     }
 
@@ -94,10 +101,11 @@ public final class Resharder implements AutoCloseable {
                         ReshardProgressRequest.NAME,
                         ReshardProgressRequest::parse,
                         (request, _) -> recipient.progress(request.plan())),
+                step(ReshardSampleRequest.NAME, ReshardSampleRequest::parse, (request, _) -> sample.keys(request)),
                 step(
-                        ReshardSampleRequest.NAME,
-                        ReshardSampleRequest::parse,
-                        (request, _) -> KeySample.of(parts, request)),
+                        ReshardEstimateRequest.NAME,
+                        ReshardEstimateRequest::parse,
+                        (request, _) -> sample.sizes(request).toBson()),
                 CommandSpec.internal(
                                 ReshardSessionsRequest.NAME,
                                 CommandRequirements.Kind.CONTROL,

@@ -6,7 +6,6 @@ import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
-import static io.ostraka.core.error.ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -212,7 +211,7 @@ public final class CollectionPreparation {
                 return;
             } catch (CommandException e) {
                 lift(namespace, request, operation);
-                if (e.code() != MAX_TIME_MS_EXPIRED && e.code() != PREPARED_TRANSACTION_IN_PROGRESS) {
+                if (e.code() != MAX_TIME_MS_EXPIRED) {
                     throw e;
                 }
             }

@@ -196,10 +196,19 @@ public final class ClusterClient implements AutoCloseable {
                     sent.answer(),
                     deadline.nanosLeft(),
                     () -> NETWORK_TIMEOUT.because("%s did not reply in time", address));
+        } catch (CommandException ended) {
+            // The reply can arrive between the end of the wait and the cancellation.
+            var _ = sent.answer().thenAccept(peer::closeCursor);
+            throw ended;
         } finally {
             // Killed or late here is killed there: nobody else would ever stop it.
             sent.cancel();
         }
+    }
+
+    /** Closes the cursor of a reply that will not be used. */
+    public void discard(String address, RawDocument reply) {
+        peer(address).closeCursor(reply);
     }
 
     /** The reply, or its error as an exception. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.bson.BsonArray;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param raw as the client sent it
  */
 @NullMarked
-record ReadPreference(Mode mode, List<BsonDocument> tags, long maxStalenessSeconds, RawDocument raw) {
+record ReadPreference(Mode mode, List<BsonDocument> tags, long maxStalenessSeconds, boolean hedge, RawDocument raw) {
     enum Mode {
         PRIMARY,
         PRIMARYPREFERRED,
@@ -63,7 +64,7 @@ record ReadPreference(Mode mode, List<BsonDocument> tags, long maxStalenessSecon
                     "Read preference 'primary' cannot be combined with tags or maxStalenessSeconds. Use "
                             + "another mode, or omit them.");
         }
-        return new ReadPreference(mode, tags, staleness, raw);
+        return new ReadPreference(mode, tags, staleness, hedge(document.get("hedge")), raw);
     }
 
     private static List<BsonDocument> tags(@Nullable BsonValue value) {
@@ -91,5 +92,16 @@ record ReadPreference(Mode mode, List<BsonDocument> tags, long maxStalenessSecon
                     "maxStalenessSeconds is %d; it must be at least %d", seconds, STALENESS_MIN_SECONDS);
         }
         return seconds;
+    }
+
+    private static boolean hedge(@Nullable BsonValue value) {
+        if (value == null) {
+            return false;
+        }
+        if (value instanceof BsonDocument options
+                && options.get("enabled", BsonBoolean.TRUE) instanceof BsonBoolean enabled) {
+            return enabled.getValue();
+        }
+        throw TYPE_MISMATCH.because("The hedge option of a read preference must be a document such as {enabled: true}");
     }
 }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -30,6 +31,7 @@ public final class ReplicaSetClient {
     private final ClusterClient client;
     private final String connectionString;
     private final AtomicInteger rotation = new AtomicInteger();
+    private final AtomicBoolean probing = new AtomicBoolean();
     private volatile List<String> hosts;
     private volatile String primary;
     private volatile String name;
@@ -125,6 +127,29 @@ public final class ReplicaSetClient {
         }
     }
 
+    /** A hedged read refreshes the topology in the background, because a probe waits for the slowest member. */
+    private ReplicaSetTopology topology(boolean hedge, Operation operation) {
+        ReplicaSetTopology known = topology;
+        Clock clock = operation.deadline().clock();
+        if (!known.isStale(clock)) {
+            return known;
+        }
+        if (!hedge || known.isExpired(clock)) {
+            known = ReplicaSetTopology.probe(client, hosts, operation);
+            topology = known;
+        } else if (probing.compareAndSet(false, true)) {
+            Thread.ofVirtual().name("probe-" + name).start(() -> {
+                try {
+                    topology = ReplicaSetTopology.probe(
+                            client, hosts, Operation.ofProcess("hello", "admin", Deadline.never(clock)));
+                } finally {
+                    probing.set(false);
+                }
+            });
+        }
+        return known;
+    }
+
     private CommandException noPrimary() {
         return HOST_UNREACHABLE.because(
                 "Replica set %s has had no primary for %d seconds. Start a majority of its members, or run rs.initiate() if it is new.",
@@ -136,8 +161,13 @@ public final class ReplicaSetClient {
 
     /** Runs a read on a member that satisfies the operation's read preference. */
     public ReadReply read(
-            String database, RawDocument command, Map<String, List<RawDocument>> sequences, Operation operation) {
+            String database,
+            RawDocument command,
+            Map<String, List<RawDocument>> sequences,
+            HedgedReads hedging,
+            Operation operation) {
         ReadPreference preference = ReadPreference.of(operation).orElse(null);
+        boolean hedge = preference != null && hedging.select(preference, command);
         if (preference == null || hosts.size() == 1) {
             return new ReadReply(
                     Optional.empty(), run(database, command, sequences, RetryPolicy.IDEMPOTENT, operation));
@@ -148,11 +178,13 @@ public final class ReplicaSetClient {
                 .build();
         Deadline selection = Deadline.in(operation.deadline().clock(), RetryPolicy.ELECTION_TIMEOUT.toMillis());
         while (true) {
-            if (topology.isStale(operation.deadline().clock())) {
-                topology = ReplicaSetTopology.probe(client, hosts, operation);
-            }
-            for (String member : topology.candidates(preference, rotation.getAndIncrement())) {
+            ReplicaSetTopology known = topology(hedge, operation);
+            List<String> candidates = known.candidates(preference, rotation.getAndIncrement());
+            for (String member : candidates) {
                 try {
+                    if (hedge && member.equals(candidates.getFirst()) && known.canHedge(candidates, preference)) {
+                        return hedging.run(client, member, candidates.get(1), database, request, operation);
+                    }
                     return new ReadReply(
                             Optional.of(member), client.run(member, database, request, sequences, operation));
                 } catch (CommandException error) {

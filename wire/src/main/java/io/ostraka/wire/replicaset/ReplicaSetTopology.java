@@ -70,6 +70,11 @@ record ReplicaSetTopology(List<MemberState> members, long atNanos) {
         return members.isEmpty() || clock.nanos() - atNanos >= MAX_AGE_NANOS;
     }
 
+    /** Whether this is too old to use even while a refresh is running. */
+    boolean isExpired(Clock clock) {
+        return members.isEmpty() || clock.nanos() - atNanos >= 5 * MAX_AGE_NANOS;
+    }
+
     BsonArray describe(List<String> hosts) {
         BsonArray descriptions = new BsonArray();
         for (String host : hosts) {
@@ -140,5 +145,14 @@ record ReplicaSetTopology(List<MemberState> members, long atNanos) {
             }
         }
         return List.of();
+    }
+
+    /** Whether a hedged read may use the second candidate without overriding the mode's preference. */
+    boolean canHedge(List<String> candidates, ReadPreference read) {
+        return candidates.size() > 1
+                && (read.mode() == ReadPreference.Mode.NEAREST
+                        || members.stream()
+                                .noneMatch(member -> member.primary()
+                                        && candidates.subList(0, 2).contains(member.host())));
     }
 }

@@ -69,6 +69,7 @@ public final class CompactCommand implements Command<CompactCommand.Request> {
                     .put("note", "RocksDB cannot estimate the space that a compaction would free")
                     .build();
         }
+        member.views().history().discardPast();
         long freed = compact(member.engine(), collection, request.targetMegabytes, operation);
         return new RawBuilder().put("bytesFreed", Math.max(0, freed)).build();
     }

@@ -73,6 +73,14 @@ public final class MemberSections {
                 .append("recordsBytes", new BsonInt64(member.engine().estimatedBytes(Family.RECORDS)))
                 .append("indexBytes", new BsonInt64(member.engine().estimatedBytes(Family.INDEX)))
                 .append("oplogBytes", new BsonInt64(member.engine().estimatedBytes(Family.OPLOG)))
-                .append("openViews", new BsonInt32(member.engine().openViews()));
+                .append(
+                        "openViews",
+                        new BsonInt32(Math.max(
+                                0,
+                                member.engine().openViews()
+                                        - member.views().history().size())))
+                .append(
+                        "retainedSnapshots",
+                        new BsonInt32(member.views().history().size()));
     }
 }

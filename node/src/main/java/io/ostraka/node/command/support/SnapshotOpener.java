@@ -2,13 +2,16 @@ package io.ostraka.node.command.support;
 
 import static io.ostraka.core.error.ErrorCode.EXCEEDED_TIME_LIMIT;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
-import static io.ostraka.core.error.ErrorCode.MIGRATION_CONFLICT;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.SNAPSHOT_TOO_OLD;
 
 import io.ostraka.command.admin.QuerySettings;
+import io.ostraka.command.dispatch.RetryLabels;
+import io.ostraka.command.transaction.ParticipantOptions;
+import io.ostraka.command.transaction.RouterTimestamp;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -16,12 +19,14 @@ import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.ResolvedView;
 import io.ostraka.node.member.Member;
+import io.ostraka.node.transaction.Transaction;
+import io.ostraka.node.view.SnapshotPlacement;
 import io.ostraka.node.view.View;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.run.AllowedIndexes;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.SpillSpace;
-import io.ostraka.storage.Overlay;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.bson.BsonTimestamp;
@@ -57,11 +62,29 @@ public final class SnapshotOpener {
     /** Opens a snapshot for a command that also reads the collections matching {@code concerned}. */
     public Opened open(Operation operation, Namespace namespace, Predicate<Namespace> concerned) {
         member.settings().guard().arrive(operation, namespace);
+        try {
+            return openChecked(operation, namespace, concerned);
+        } catch (CommandException error) {
+            if (RetryLabels.needsNewSnapshot(error.code())
+                    && RouterTimestamp.SNAPSHOT.of(operation).isPresent()) {
+                throw ErrorCode.STALE_CONFIG.because("%s", error.getMessage());
+            }
+            throw error;
+        }
+    }
+
+    private Opened openChecked(Operation operation, Namespace namespace, Predicate<Namespace> concerned) {
         View view = view(operation, concerned);
         try {
             Optional<CollectionEntry> collection = view.find(namespace);
-            if (snapshotTime(operation).isPresent() && !operation.isInTransaction()) {
-                checkPlacedAsNow(operation, namespace, collection);
+            if (operation.isInTransaction()
+                    ? ParticipantOptions.of(operation).isPresent()
+                    : snapshotTime(operation).isPresent()) {
+                SnapshotPlacement.check(
+                        operation,
+                        namespace,
+                        collection,
+                        member.views().catalog().find(namespace));
             } else {
                 member.settings().guard().check(operation, namespace, collection);
             }
@@ -73,20 +96,9 @@ public final class SnapshotOpener {
         }
     }
 
-    /** Rejects a past snapshot if chunks have migrated since, because the router targets by current placement. */
-    private void checkPlacedAsNow(Operation operation, Namespace namespace, Optional<CollectionEntry> then) {
-        Optional<CollectionEntry> now = member.views().catalog().find(namespace);
-        member.settings().guard().check(operation, namespace, now);
-        boolean moved = !now.flatMap(CollectionEntry::ownership).equals(then.flatMap(CollectionEntry::ownership));
-        if (moved && operation.options().shardVersion().isPresent()) {
-            throw MIGRATION_CONFLICT.because(
-                    "Chunks of %s have migrated since the snapshot's time. Retry with a new snapshot.", namespace);
-        }
-    }
-
     /** Returns the operation's {@code atClusterTime}. */
     private static Optional<BsonTimestamp> snapshotTime(Operation operation) {
-        return time(operation, "atClusterTime");
+        return time(operation, "atClusterTime").or(() -> RouterTimestamp.SNAPSHOT.of(operation));
     }
 
     private static Optional<BsonTimestamp> time(Operation operation, String field) {
@@ -139,7 +151,7 @@ public final class SnapshotOpener {
 
     /** Opens a snapshot, or borrows the transaction's. The caller closes it. */
     public View view(Operation operation, Predicate<Namespace> concerned) {
-        Optional<View> own = member.transactions().view(operation);
+        Optional<View> own = member.transactions().view(operation, concerned);
         if (own.isPresent()) {
             return own.get();
         }
@@ -158,19 +170,34 @@ public final class SnapshotOpener {
         }
     }
 
-    /** Opens a transaction's snapshot, at {@code atClusterTime} if given. */
-    public View begin(Operation operation, Overlay overlay) {
+    /** Opens a transaction's snapshot. */
+    public Transaction.Snapshot begin(Operation operation) {
+        Optional<ParticipantOptions> routed = ParticipantOptions.of(operation).filter(options -> !options.isInternal());
+        if (routed.isPresent()) {
+            long time = routed.get().time();
+            long closed = closeTime(time, operation);
+            if (routed.get().snapshot() == ParticipantOptions.Snapshot.AT_LEAST) {
+                time = closed;
+            }
+            View view = retained(time);
+            return new Transaction.Snapshot(view, time, view.prepared());
+        }
         Optional<BsonTimestamp> time = snapshotTime(operation);
-        if (time.isEmpty()) {
-            return member.views().open(overlay);
-        }
-        View past = at(time.get(), operation);
-        try {
-            return member.preparedReads().complete(past, time.get().getValue(), overlay, operation);
-        } catch (RuntimeException e) {
-            past.close();
-            throw e;
-        }
+        View view = time.isPresent() ? at(time.get(), operation) : member.view();
+        return new Transaction.Snapshot(
+                view,
+                time.map(BsonTimestamp::getValue).orElse(view.time()),
+                time.isPresent() ? view.prepared() : List.of());
+    }
+
+    /** Returns the latest time whose state is final, after waiting until that is at least {@code least}. */
+    private long closeTime(long least, Operation operation) {
+        boolean reached = Long.compareUnsigned(member.views().time(), least) >= 0;
+        long closed = member.parts()
+                .proposer()
+                .closeTime(reached ? 0 : least, member.term().leadership(), operation);
+        long applied = member.views().time();
+        return Long.compareUnsigned(closed, applied) > 0 ? closed : applied;
     }
 
     /** Waits for prepared transactions that the session may have seen commit on another shard. */
@@ -250,26 +277,22 @@ public final class SnapshotOpener {
                                 + "read without causal consistency."));
     }
 
-    /** Opens the snapshot at a time. Throws SnapshotTooOld if that time has passed without being retained. */
+    /** Opens the snapshot at a time. Throws SnapshotTooOld if it has expired. */
     public View at(BsonTimestamp time, Operation operation) {
-        long wanted = time.getValue();
-        member.views().cuts().want(wanted);
-        try {
-            Optional<View> kept = member.views().at(wanted);
-            if (kept.isPresent()) {
-                return kept.get();
-            }
-            if (Long.compareUnsigned(member.views().time(), wanted) <= 0) {
-                reach(new BsonTimestamp(wanted + 1), "readConcern atClusterTime", operation);
-            }
-            return member.views()
-                    .at(wanted)
-                    .orElseThrow(() -> SNAPSHOT_TOO_OLD.because(
-                            "Read timestamp (%d, %d) is older than the oldest available timestamp. Snapshots are "
-                                    + "retained for one minute; start a new one.",
-                            Integer.toUnsignedLong(time.getTime()), Integer.toUnsignedLong(time.getInc())));
-        } finally {
-            member.views().cuts().unwant(wanted);
+        // A time that no client sees again need not survive a failover, which saves a write.
+        if (member.isLeader() && RouterTimestamp.SNAPSHOT.of(operation).isPresent()) {
+            var _ = closeTime(time.getValue(), operation);
+        } else {
+            reach(time, "readConcern atClusterTime", operation);
         }
+        return retained(time.getValue());
+    }
+
+    private View retained(long time) {
+        return member.views()
+                .at(time)
+                .orElseThrow(() -> SNAPSHOT_TOO_OLD.because(
+                        "Read timestamp (%d, %d) is older than the oldest available timestamp. Snapshots are retained for up to one minute; start a new one.",
+                        time >>> 32, time & 0xFFFFFFFFL));
     }
 }

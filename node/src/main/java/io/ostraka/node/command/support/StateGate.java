@@ -29,7 +29,7 @@ public record StateGate<R>(Command<R> inner, Member member) implements CommandDe
             checkSecondary(operation);
         }
         RawDocument reply = inner.run(request, operation);
-        if (!writes() || operation.options().writeConcern().isEmpty()) {
+        if (!writes() || operation.options().writeConcern().isEmpty() || reply.find("writeConcernError") != null) {
             return reply;
         }
         return new WriteConcern(set())

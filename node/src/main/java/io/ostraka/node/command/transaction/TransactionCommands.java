@@ -6,12 +6,17 @@ import static io.ostraka.core.error.ErrorCode.UNAUTHORIZED;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.transaction.CommitRequests;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.member.Member;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.bson.BsonBoolean;
 import org.bson.BsonTimestamp;
 
 /**
@@ -81,6 +86,7 @@ public final class TransactionCommands {
         @Override
         public Optional<BsonTimestamp> parse(Fields fields) {
             fields.raw("recoveryToken");
+            fields.bool(CommitRequests.CONFIRM_SNAPSHOT, false);
             return fields.timestamp("commitTimestamp");
         }
 
@@ -89,7 +95,11 @@ public final class TransactionCommands {
             if (time.isPresent()) {
                 checkOfCluster(operation, "commitTimestamp");
             }
-            member.transactionEnds().commit(time, operation);
+            member.transactionEnds()
+                    .commit(
+                            time,
+                            BsonBoolean.TRUE.equals(operation.request().get(CommitRequests.CONFIRM_SNAPSHOT)),
+                            operation);
             return RawDocument.EMPTY;
         }
     }
@@ -115,20 +125,20 @@ public final class TransactionCommands {
         }
     }
 
-    private final class Prepare extends End<RawDocument> {
+    private final class Prepare extends End<Optional<ShardId>> {
         Prepare() {
             super("prepareTransaction", true);
         }
 
         @Override
-        public RawDocument parse(Fields fields) {
-            return RawDocument.EMPTY;
+        public Optional<ShardId> parse(Fields fields) {
+            return CommitRequests.PrepareRequest.parseCoordinator(fields);
         }
 
         @Override
-        RawDocument end(RawDocument request, Operation operation) {
+        RawDocument end(Optional<ShardId> coordinator, Operation operation) {
             return new RawBuilder(64)
-                    .put("prepareTimestamp", member.transactionEnds().prepare(operation))
+                    .put("prepareTimestamp", member.transactionEnds().prepare(coordinator, operation))
                     .build();
         }
     }
@@ -137,5 +147,21 @@ public final class TransactionCommands {
         if (!operation.client().ofCluster()) {
             throw UNAUTHORIZED.because("'%s' is reserved for internal cluster use", field);
         }
+    }
+
+    /** Creates an internal command that ends transactions, and so is exempt from admission control. */
+    public static <R> Command<R> internal(
+            String name, Function<Fields, R> parser, BiFunction<R, Operation, RawDocument> handler) {
+        return new End<>(name, true) {
+            @Override
+            public R parse(Fields fields) {
+                return parser.apply(fields);
+            }
+
+            @Override
+            RawDocument end(R request, Operation operation) {
+                return handler.apply(request, operation);
+            }
+        };
     }
 }

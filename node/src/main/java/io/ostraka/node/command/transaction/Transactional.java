@@ -2,12 +2,15 @@ package io.ostraka.node.command.transaction;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandDecorator;
+import io.ostraka.command.transaction.ParticipantOptions;
+import io.ostraka.command.transaction.ParticipantReply;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.member.Member;
+import io.ostraka.node.transaction.Transactions;
 import java.util.List;
 import java.util.Set;
 import org.bson.BsonString;
@@ -91,12 +94,21 @@ public final class Transactional<R> implements CommandDecorator<R> {
     }
 
     private RawDocument statement(R request, boolean restart, Operation operation) {
+        boolean canPrepare = member.formatVersion() >= 2 || member.set().group().isAlone();
+        if (!canPrepare
+                && ParticipantOptions.of(operation)
+                        .filter(ParticipantOptions::isInternal)
+                        .isPresent()) {
+            throw ParticipantReply.formatTooOld();
+        }
         return member.transactions()
-                .statement(
+                .run(
                         member.parts(),
-                        operation,
-                        restart,
-                        overlay -> reading.begin(operation, overlay),
-                        () -> inner.run(request, operation));
+                        new Transactions.Statement(
+                                operation,
+                                restart,
+                                canPrepare,
+                                () -> reading.begin(operation),
+                                () -> inner.run(request, operation)));
     }
 }

@@ -1,5 +1,6 @@
 package io.ostraka.node.command.write;
 
+import io.ostraka.command.transaction.ParticipantReply;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -10,6 +11,7 @@ import io.ostraka.node.crud.Editor;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.session.HeldSession;
 import io.ostraka.node.session.StatementRecorder;
+import io.ostraka.node.transaction.Transaction;
 import io.ostraka.node.write.EditOutcome;
 import io.ostraka.node.write.WriteError;
 import java.util.ArrayList;
@@ -44,6 +46,8 @@ final class StatementRunner {
     private long n;
     private long modified;
     private int done;
+    private boolean stoppedEarly;
+    private Optional<Transaction> transaction = Optional.empty();
 
     /** Creates a runner; {@code result} builds the {@code {n, nModified?, _id?}} that a retry returns. */
     StatementRunner(Function<EditOutcome, RawDocument> result, Operation operation) {
@@ -55,6 +59,7 @@ final class StatementRunner {
      * Runs the statements. Throws if the operation ends, or if the shard version is stale before anything was written.
      */
     void run(Member member, int count, boolean ordered, Statement statement, Together together) {
+        transaction = member.transactions().of(operation);
         boolean unused = member.sessions().held(operation, session -> {
             forget();
             return all(session, count, ordered, statement, together);
@@ -89,6 +94,10 @@ final class StatementRunner {
                     most = i == end ? TOGETHER_MAX : Math.max(most / 4, 2 * outcomes.size());
                 }
                 add(i, once(session, i, statement));
+                if (transaction.filter(Transaction::hasRelocated).isPresent()) {
+                    stoppedEarly = true;
+                    break;
+                }
             } catch (CommandException refused) {
                 boolean nothingDone = done == 0 && errors.isEmpty();
                 if (WriteReply.endsAll(refused, operation)
@@ -96,7 +105,7 @@ final class StatementRunner {
                     throw refused;
                 }
                 errors.add(new WriteError(i, refused));
-                if (ordered) {
+                if (ordered || operation.isInTransaction()) {
                     break;
                 }
             }
@@ -167,6 +176,9 @@ final class StatementRunner {
                 reply.put(Integer.toString(i), upserted.get(i));
             }
             reply.close();
+        }
+        if (stoppedEarly) {
+            reply.put(ParticipantReply.PROCESSED, done);
         }
         WriteReply.retried(reply, retried);
         return WriteReply.finish(reply, errors);

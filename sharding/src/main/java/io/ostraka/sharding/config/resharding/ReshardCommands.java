@@ -17,6 +17,7 @@ import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.HashSelection;
 import io.ostraka.sharding.protocol.Replies.ReshardingIsOpenReply;
+import io.ostraka.sharding.protocol.ReshardingRequests;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardingIsOpenRequest;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +56,7 @@ public final class ReshardCommands {
             ReshardChunks.Wanted wanted,
             boolean simpleCollation,
             boolean force,
+            Optional<ReshardEstimate.Rates> dryRun,
             BsonDocument body) {}
 
     public List<Command<?>> all() {
@@ -110,6 +112,7 @@ public final class ReshardCommands {
                 ReshardChunks.Wanted.of(fields, key),
                 collation.isPresent(),
                 fields.bool("forceRedistribution", false),
+                ReshardEstimate.Rates.parse(fields),
                 asked(fields));
     }
 
@@ -132,13 +135,16 @@ public final class ReshardCommands {
     private BsonDocument reshard(Request request, Operation operation) {
         Namespace namespace = request.namespace();
         CollectionRow row = CollectionLookup.sharded(services, namespace, operation);
-        Optional<BsonDocument> ended = copies.joined(namespace, request.body(), operation);
+        Optional<BsonDocument> ended =
+                request.dryRun().isPresent() ? Optional.empty() : copies.joined(namespace, request.body(), operation);
         if (ended.isPresent()) {
             return ended.get();
         }
         boolean sameKey = row.key().pattern().equals(request.wanted().key().pattern());
         if (sameKey && !request.force()) {
-            return new BsonDocument();
+            return request.dryRun()
+                    .map(new ReshardEstimate(row.key(), List.of())::toBson)
+                    .orElseGet(BsonDocument::new);
         }
         // The present key may have defaults, which another one does not take over.
         ReshardChunks.Wanted wanted = request.wanted()
@@ -147,6 +153,21 @@ public final class ReshardCommands {
                                 ? row.key()
                                 : HashSelection.forCopy(
                                         services, request.wanted().key()));
+        if (request.dryRun().isPresent()) {
+            ReshardEstimate estimate =
+                    new ReshardEstimate(wanted.key(), new ReshardChunks(services, row, wanted).parts(operation));
+            BsonDocument measure = new ReshardingRequests.ReshardEstimateRequest(namespace, wanted.key()).toBson();
+            services.catalog()
+                    .shards()
+                    .forEach(shard -> estimate.add(
+                            shard.id(),
+                            ReshardingRequests.ReshardEstimateReply.parse(services.shards()
+                                    .call(
+                                            shard.id(),
+                                            measure,
+                                            operation.deadline().atMost(60_000)))));
+            return estimate.toBson(request.dryRun().get());
+        }
         return reshard(row, wanted, request.simpleCollation(), request.body(), operation);
     }
 

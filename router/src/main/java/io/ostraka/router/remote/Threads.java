@@ -1,4 +1,4 @@
-package io.ostraka.router.gather;
+package io.ostraka.router.remote;
 
 import io.ostraka.core.log.LogEvent;
 import java.util.ArrayList;

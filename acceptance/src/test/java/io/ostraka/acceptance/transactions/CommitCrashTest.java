@@ -1,0 +1,260 @@
+package io.ostraka.acceptance.transactions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.MongoClients;
+import com.mongodb.client.model.Aggregates;
+import com.mongodb.client.model.Filters;
+import io.ostraka.acceptance.histories.Bank;
+import io.ostraka.acceptance.histories.Chunks;
+import io.ostraka.acceptance.histories.ListAppend;
+import io.ostraka.acceptance.histories.UnderFaults;
+import io.ostraka.acceptance.histories.Workload;
+import io.ostraka.acceptance.reference.Server;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.ChildProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonDouble;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Kills real processes at each step of two-phase commit, under bank and list-append histories and migrations. */
+@Timeout(value = 20, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class CommitCrashTest {
+    private static final int ROUTER = 4;
+
+    /** The command that a fail point delays, and on which shards. Shard 0 coordinates the marked transaction. */
+    private enum Step {
+        BEFORE_PREPARE("coordinateCommitTransaction", 0, 0),
+        NONE_PREPARED("prepareTransaction", 1, 2),
+        ONE_PREPARED("prepareTransaction", 2, 2),
+        DECIDED("_shardsvrApplyTransactionDecision", 1, 2),
+        ONE_COMMITTED("_shardsvrApplyTransactionDecision", 2, 2);
+
+        final String command;
+        final int firstShard;
+        final int lastShard;
+
+        Step(String command, int firstShard, int lastShard) {
+            this.command = command;
+            this.firstShard = firstShard;
+            this.lastShard = lastShard;
+        }
+    }
+
+    @TempDir
+    Path directory;
+
+    /** Three shards, the config server and two routers. */
+    private final ChildProcess[] processes = new ChildProcess[6];
+
+    private final int firstPort = ChildProcess.freePorts(processes.length);
+    private final List<Admin> direct = new ArrayList<>();
+    private int round;
+
+    @BeforeEach
+    void start() {
+        for (int i = 0; i < processes.length; i++) {
+            start(i);
+            direct.add(new Admin(MongoClients.create(
+                    "mongodb://" + address(i) + "/?directConnection=true&heartbeatFrequencyMS=500")));
+            if (i < ROUTER) {
+                Admin member = direct.get(i);
+                member.run("{replSetInitiate: {_id: 'shard%d', members: [{_id: 0, host: '%s'}]}}"
+                        .formatted(i, address(i)));
+                Awaiting.await(() -> member.run("{hello: 1}").getBoolean("isWritablePrimary"));
+            }
+        }
+        for (int i = 0; i < 3; i++) {
+            direct.getLast().run("{addShard: 'shard%d/%s'}".formatted(i, address(i)));
+        }
+    }
+
+    private String address(int process) {
+        return "127.0.0.1:" + (firstPort + process);
+    }
+
+    private void start(int process) {
+        Path data = directory.resolve("member" + process);
+        data.toFile().mkdirs();
+        List<String> arguments = new ArrayList<>(
+                process >= ROUTER
+                        ? List.of("mongos", "--configdb", "shard3/" + address(3))
+                        : List.of(
+                                "mongod",
+                                process == 3 ? "--configsvr" : "--shardsvr",
+                                "--replSet",
+                                "shard" + process,
+                                "--dbpath",
+                                data.toString(),
+                                "--setParameter",
+                                "orphanCleanupDelaySecs=0",
+                                "--setParameter",
+                                "transactionLifetimeLimitSeconds=15"));
+        arguments.addAll(
+                List.of("--port", Integer.toString(firstPort + process), "--setParameter", "enableTestCommands=1"));
+        processes[process] =
+                ChildProcess.start(line -> line.contains("\"id\": 23016"), arguments.toArray(String[]::new));
+    }
+
+    @AfterEach
+    void stop() {
+        direct.forEach(admin -> admin.client().close());
+        Stream.of(processes).filter(Objects::nonNull).forEach(ChildProcess::kill);
+    }
+
+    @Test
+    void aRestartedCoordinatorAbortsOrFinishesItsCommits() {
+        ThreeShards data = ThreeShards.create(direct.getLast().client());
+        crash(data, Step.ONE_PREPARED, 0);
+        crash(data, Step.DECIDED, 0);
+    }
+
+    @Test
+    @Tag("long")
+    void historiesSurviveACrashOfEachProcessAtEachStep() {
+        Admin admin = direct.getLast();
+        ThreeShards data = ThreeShards.create(admin.client());
+        List<String> namespaces = List.of("d.accounts", "d.lists");
+        namespaces.forEach(namespace ->
+                admin.run("{shardCollection: '%s', key: {_id: 'hashed'}, numInitialChunks: 9}".formatted(namespace)));
+        List<Workload> workloads = List.of(new Bank(1), new ListAppend(2));
+        Chunks chunks = new Chunks(namespaces, 3);
+        UnderFaults.run(
+                () -> MongoClients.create("mongodb://" + address(ROUTER) + "," + address(ROUTER + 1)),
+                workloads,
+                () -> {
+                    AtomicBoolean running = new AtomicBoolean(true);
+                    CompletableFuture<Void> migrations = CompletableFuture.runAsync(
+                            () -> chunks.work(admin.client(), running::get), Thread::startVirtualThread);
+                    try {
+                        for (Step step : Step.values()) {
+                            for (int victim : List.of(ROUTER, 0, 1, 2)) {
+                                crash(data, step, victim);
+                            }
+                        }
+                        Awaiting.await(
+                                () -> chunks.isEnough() && workloads.stream().allMatch(Workload::isEnough));
+                    } finally {
+                        running.set(false);
+                        migrations.join();
+                    }
+                },
+                "crashes during two-phase commit");
+        chunks.check(admin.client());
+    }
+
+    /** Stops a transaction on three shards at a step, restarts a process, and recovers the outcome through the other router. */
+    private void crash(ThreeShards data, Step step, int victim) {
+        int id = 100 + round++;
+        BsonDocument session = new BsonDocument("lsid", new BsonDocument("id", new BsonBinary(new UUID(1, id))))
+                .append("txnNumber", new BsonInt64(id))
+                .append("autocommit", BsonBoolean.FALSE);
+        BsonDocument insert = BsonDocument.parse(
+                "{insert: 'things', documents: [{_id: %d, k: 5}, {_id: %<d, k: 15}, {_id: %<d, k: 25}], startTransaction: true}"
+                        .formatted(id));
+        insert.putAll(session);
+        BsonDocument commit = BsonDocument.parse("{commitTransaction: 1, $db: 'admin'}");
+        commit.putAll(session);
+        try (Server router = new Server(
+                        "mongodb://" + address(ROUTER), data.database().getName());
+                Server other = new Server("mongodb://" + address(ROUTER + 1), "admin")) {
+            router.run("{count: 'things'}");
+            commit.append("recoveryToken", router.run(insert).getDocument("recoveryToken"));
+            delay(step, "alwaysOn");
+            CompletableFuture<BsonDocument> first = CompletableFuture.supplyAsync(
+                            () -> router.run(commit), Thread::startVirtualThread)
+                    .exceptionally(_ -> new BsonDocument());
+            Awaiting.await(() -> first.isDone() || hasReached(step, session, id));
+            delay(step, "off");
+            processes[victim].kill();
+            start(victim);
+            AtomicInteger code = new AtomicInteger();
+            Awaiting.await(() -> {
+                code.set(other.run(commit).getInt32("code", new BsonInt32(0)).getValue());
+                return code.get() == 0 || code.get() == 251;
+            });
+            if (step.compareTo(Step.DECIDED) >= 0
+                    || new BsonDouble(1).equals(first.join().get("ok"))) {
+                assertThat(code).as("%s, process %s", step, victim).hasValue(0);
+            }
+            Awaiting.await(
+                    Duration.ofSeconds(10),
+                    () -> !has(1, "preparedTransactions", session)
+                            && !has(2, "preparedTransactions", session)
+                            && !has(0, "transaction_coordinators", session));
+            assertThat(data.things().countDocuments(Filters.eq("_id", id)))
+                    .as("%s, process %s", step, victim)
+                    .isEqualTo(code.get() == 0 ? 3 : 0);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private boolean hasReached(Step step, BsonDocument session, long number) {
+        return switch (step) {
+            case BEFORE_PREPARE ->
+                !direct.get(ROUTER)
+                        .run(
+                                "{aggregate: 1, cursor: {}, pipeline: [{$currentOp: {localOps: true}}, {$match: {'command.txnNumber': %d}}]}"
+                                        .formatted(number))
+                        .get("cursor", Document.class)
+                        .getList("firstBatch", Document.class)
+                        .isEmpty();
+            case NONE_PREPARED -> isCoordinatorIn("waitingForVotes", number);
+            case ONE_PREPARED -> has(1, "preparedTransactions", session);
+            case DECIDED -> isCoordinatorIn("waitingForDecisionAcks", number);
+            case ONE_COMMITTED -> has(1, "decidedTransactions", session);
+        };
+    }
+
+    private boolean isCoordinatorIn(String state, long number) {
+        return direct.getLast()
+                        .client()
+                        .getDatabase("admin")
+                        .aggregate(List.of(
+                                Document.parse("{$currentOp: {}}"),
+                                Aggregates.match(new Document("twoPhaseCommitCoordinator.state", state)
+                                        .append(
+                                                "twoPhaseCommitCoordinator.lsid.id",
+                                                new BsonBinary(new UUID(1, number))))))
+                        .first()
+                != null;
+    }
+
+    private boolean has(int shard, String collection, BsonDocument session) {
+        return direct.get(shard).config(collection).countDocuments(Filters.eq("_id.lsid", session.get("lsid"))) > 0;
+    }
+
+    private void delay(Step step, String mode) {
+        for (int shard = step.firstShard; shard <= step.lastShard; shard++) {
+            direct.get(shard)
+                    .run(
+                            "{configureFailPoint: 'failCommand', mode: '%s', data: {failCommands: ['%s'], failInternalCommands: true, blockConnection: true, blockTimeMS: 3000}}"
+                                    .formatted(mode, step.command));
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.ostraka.command.transaction;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The field that a router adds to each statement of a transaction.
+ *
+ * @param time the cluster time that {@code snapshot} refers to
+ * @param retryableWrite the client's write that an internal transaction carries out
+ */
+@NullMarked
+public record ParticipantOptions(Snapshot snapshot, long time, Optional<TransactionId> retryableWrite) {
+    public static final String FIELD = "$transaction";
+
+    /** How a participant selects its snapshot. */
+    public enum Snapshot {
+        /** The first participant chooses the transaction's time, no earlier than the given one. */
+        AT_LEAST,
+        /** The transaction's time is fixed. */
+        EXACT,
+        /** An internal transaction depends only on what it locks, so its participants need no common time. */
+        LATEST
+    }
+
+    public static Optional<ParticipantOptions> of(Operation operation) {
+        RawCursor field = operation.client().ofCluster() ? operation.request().find(FIELD) : null;
+        if (field == null) {
+            return Optional.empty();
+        }
+        RawDocument options = field.document();
+        return Optional.of(new ParticipantOptions(
+                Snapshot.valueOf(options.find("snapshot").string()),
+                options.find("time").int64(),
+                Optional.ofNullable(options.find("retryableWrite")).map(id -> TransactionId.parse(id.document()))));
+    }
+
+    public boolean isInternal() {
+        return snapshot == Snapshot.LATEST;
+    }
+
+    public void addTo(RawBuilder command) {
+        command.openDocument(FIELD).put("snapshot", snapshot.name()).put("time", time);
+        retryableWrite.ifPresent(id -> command.put("retryableWrite", id.toRaw()));
+        command.close();
+    }
+}

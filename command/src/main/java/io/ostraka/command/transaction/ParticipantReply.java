@@ -1,0 +1,53 @@
+package io.ostraka.command.transaction;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The field that a shard adds to its reply to a statement with {@link ParticipantOptions}.
+ *
+ * @param time the cluster time of the shard's snapshot
+ * @param wrote whether the transaction has changed anything on the shard
+ * @param canPrepare whether the shard's data format allows two-phase commit
+ * @param relocated an updated or upserted document that the router must insert on the shard that owns its key
+ */
+@NullMarked
+public record ParticipantReply(long time, boolean wrote, boolean canPrepare, Optional<RawDocument> relocated) {
+    /** In the reply to an update batch that stopped at a relocated document: the number of statements that ran. */
+    public static final String PROCESSED = "nProcessed";
+
+    public static Optional<ParticipantReply> of(RawDocument reply) {
+        return Optional.ofNullable(reply.find(ParticipantOptions.FIELD))
+                .map(RawCursor::document)
+                .map(field -> new ParticipantReply(
+                        field.find("time").int64(),
+                        field.find("wrote") != null,
+                        field.find("cannotPrepare") == null,
+                        Optional.ofNullable(field.find("relocated")).map(RawCursor::document)));
+    }
+
+    public RawDocument addTo(RawDocument reply) {
+        RawBuilder result = new RawBuilder(reply.size() + 64)
+                .elements(reply)
+                .openDocument(ParticipantOptions.FIELD)
+                .put("time", time);
+        if (wrote) {
+            result.put("wrote", true);
+        }
+        if (!canPrepare) {
+            result.put("cannotPrepare", true);
+        }
+        relocated.ifPresent(document -> result.put("relocated", document));
+        return result.close().build();
+    }
+
+    public static CommandException formatTooOld() {
+        return ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
+                "An atomic write to several shards needs data format 2. Finish the upgrade with setFeatureCompatibilityVersion.");
+    }
+}

@@ -1,0 +1,67 @@
+package io.ostraka.node.apply;
+
+import io.ostraka.command.transaction.TransactionId;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.change.Change;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.bson.BsonBoolean;
+import org.bson.BsonTimestamp;
+import org.jspecify.annotations.NullMarked;
+
+/** Follows the prepared transactions through the changes of one batch. One thread. */
+@NullMarked
+final class PreparedTracker {
+    private final List<Runnable> notifications = new ArrayList<>();
+    private List<PreparedTransaction> undecided;
+
+    PreparedTracker(List<PreparedTransaction> undecided) {
+        this.undecided = undecided;
+    }
+
+    List<PreparedTransaction> undecided() {
+        return undecided;
+    }
+
+    void onStamped(Catalog catalog, Change.PutStamped put, RawDocument stored) {
+        if (is(PreparedTransaction.COLLECTION, catalog, put.collection())) {
+            undecided = Stream.concat(undecided.stream(), Stream.of(PreparedTransaction.parse(put.id(), stored)))
+                    .toList();
+        }
+    }
+
+    void onPut(Catalog catalog, Change.PutRecord put) {
+        if (undecided.isEmpty() || !is(PreparedTransaction.OUTCOMES, catalog, put.collection())) {
+            return;
+        }
+        RawDocument outcome = put.document();
+        TransactionId id = TransactionId.parse(outcome.find("_id").document());
+        Optional<BsonTimestamp> commitTime = BsonBoolean.TRUE.equals(outcome.get("committed"))
+                ? Optional.of(outcome.find("time").value().asTimestamp())
+                : Optional.empty();
+        List<PreparedTransaction> remaining = new ArrayList<>();
+        for (PreparedTransaction transaction : undecided) {
+            if (transaction.id().equals(id)) {
+                notifications.add(() -> transaction.decided().complete(commitTime));
+            } else {
+                remaining.add(transaction);
+            }
+        }
+        undecided = List.copyOf(remaining);
+    }
+
+    /** Wakes the waiting reads. Called when the batch is visible. */
+    void publish() {
+        notifications.forEach(Runnable::run);
+    }
+
+    private static boolean is(Namespace namespace, Catalog catalog, int ident) {
+        return catalog.byIdent(ident)
+                .filter(entry -> entry.namespace().equals(namespace))
+                .isPresent();
+    }
+}

@@ -1,0 +1,128 @@
+package io.ostraka.node.apply;
+
+import io.ostraka.storage.ReadView;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.NullMarked;
+
+/** Retains a storage snapshot of each applied batch for one minute, within a memory limit. Thread-safe. */
+@NullMarked
+public final class SnapshotHistory {
+    private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(60);
+    /** Estimates of the heap and native memory that a snapshot keeps alive. */
+    private static final int SNAPSHOT_BYTES = 640;
+
+    private static final int COLLECTION_BYTES = 200;
+    private static final int PREPARED_BYTES = 64;
+
+    /** A reference-counted snapshot. */
+    public static final class Snapshot {
+        private final ReadView store;
+        private final AppliedState state;
+        private final long bytes;
+        private final AtomicInteger references = new AtomicInteger(1);
+
+        private Snapshot(ReadView store, AppliedState state, long bytes) {
+            this.store = store;
+            this.state = state;
+            this.bytes = bytes;
+        }
+
+        public ReadView store() {
+            return store;
+        }
+
+        public AppliedState state() {
+            return state;
+        }
+
+        public void release() {
+            if (references.decrementAndGet() == 0) {
+                store.close();
+            }
+        }
+    }
+
+    /** The newest cluster time at one call of {@link #expire}. */
+    private record Tick(long nanos, long time) {}
+
+    private final TreeMap<Long, Snapshot> snapshots = new TreeMap<>(Long::compareUnsigned);
+    private final Deque<Tick> ticks = new ArrayDeque<>();
+    private final long maxBytes;
+    private long bytes;
+
+    SnapshotHistory(long maxBytes) {
+        this.maxBytes = maxBytes;
+    }
+
+    /** Adds the newest state. Takes ownership of {@code store}. */
+    synchronized void add(ReadView store, AppliedState state) {
+        if (state.time() == 0 || snapshots.containsKey(state.time())) {
+            store.close();
+            return;
+        }
+        long size = SNAPSHOT_BYTES + (long) PREPARED_BYTES * state.prepared().size();
+        if (!snapshots.isEmpty()
+                && !snapshots.lastEntry().getValue().state.catalog().equals(state.catalog())) {
+            size += (long) COLLECTION_BYTES * state.catalog().all().size();
+        }
+        snapshots.put(state.time(), new Snapshot(store, state, size));
+        bytes += size;
+        while (bytes > maxBytes && snapshots.size() > 1) {
+            removeOldest();
+        }
+    }
+
+    /**
+     * Returns the state at a time, or empty if it has expired. The caller releases it, and must know that no write can
+     * still be applied at or before that time.
+     */
+    public synchronized Optional<Snapshot> acquire(long time) {
+        Optional<Snapshot> found =
+                Optional.ofNullable(snapshots.floorEntry(time)).map(Map.Entry::getValue);
+        found.ifPresent(snapshot -> snapshot.references.incrementAndGet());
+        return found;
+    }
+
+    /** Releases the snapshots that were already outdated at a call one window ago. */
+    public synchronized void expire(long nowNanos) {
+        if (!snapshots.isEmpty()) {
+            ticks.addLast(new Tick(nowNanos, snapshots.lastKey()));
+        }
+        while (!ticks.isEmpty() && nowNanos - ticks.getFirst().nanos() >= WINDOW_NANOS) {
+            long time = ticks.removeFirst().time();
+            while (Long.compareUnsigned(snapshots.firstKey(), time) < 0) {
+                removeOldest();
+            }
+        }
+    }
+
+    /** Releases all but the current state, so that a compaction can free deleted data. */
+    public synchronized void discardPast() {
+        while (snapshots.size() > 1) {
+            removeOldest();
+        }
+    }
+
+    synchronized void clear() {
+        ticks.clear();
+        while (!snapshots.isEmpty()) {
+            removeOldest();
+        }
+    }
+
+    public synchronized int size() {
+        return snapshots.size();
+    }
+
+    private void removeOldest() {
+        Snapshot oldest = snapshots.pollFirstEntry().getValue();
+        bytes -= oldest.bytes;
+        oldest.release();
+    }
+}

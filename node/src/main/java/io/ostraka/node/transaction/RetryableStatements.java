@@ -1,0 +1,112 @@
+package io.ostraka.node.transaction;
+
+import io.ostraka.command.transaction.ParticipantOptions;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Ownership;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.change.Change;
+import io.ostraka.node.session.HeldSession;
+import io.ostraka.node.session.SessionWriter;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.WriteParts;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Stores the results of a client's retryable write in the internal transaction that carries it out. The transaction
+ * holds the client's session until it ends, so a retry waits for its outcome. One thread, one command.
+ */
+@NullMarked
+final class RetryableStatements implements AutoCloseable {
+    private final Transaction transaction;
+    private final Operation operation;
+    private final HeldSession session;
+    private final Views views;
+
+    /** Throws WriteConflict if a statement has already run. The router then requests its result without a transaction. */
+    RetryableStatements(WriteParts parts, Transaction transaction, Operation operation) {
+        this.transaction = transaction;
+        this.operation = operation;
+        views = parts.views();
+        List<Integer> statements = operation.options().stmtIds();
+        session = transaction
+                .routing()
+                .flatMap(ParticipantOptions::retryableWrite)
+                .filter(_ -> !statements.isEmpty())
+                .map(write -> new SessionWriter(parts)
+                        .holdInTransaction(transaction.term(), transaction.locks(), write, operation))
+                .orElse(HeldSession.NONE);
+        if (session.isNumbered() && session.hasRunAny(statements)) {
+            session.close();
+            throw ErrorCode.WRITE_CONFLICT.because("An earlier attempt of this retryable write has run");
+        }
+    }
+
+    /** Attributes the following changes to the statement at a position. */
+    void begin(int position) {
+        if (session.isNumbered()) {
+            transaction.changes().under(session.statement(operation.options().statement(position)));
+        }
+    }
+
+    void record(int position, Supplier<RawDocument> result) {
+        if (session.isNumbered()) {
+            session.did(operation.options().statement(position), result.get());
+        }
+    }
+
+    /** Adds the session record to the transaction. */
+    void store(CollectionEntry collection) {
+        if (!session.isNumbered()) {
+            return;
+        }
+        ChangeList changes = transaction.changes();
+        if (changes.isEmpty()) {
+            announceToMigrations(collection);
+        }
+        int from = changes.soFar().size();
+        session.addTo(changes, collection.uuid(), transaction.locks());
+        for (Change change : changes.soFar().subList(from, changes.soFar().size())) {
+            // A new primary learns from the locks which record IDs a prepared transaction has taken.
+            if (change instanceof Change.PutRecord put) {
+                lock(put.collection(), put.id());
+            }
+        }
+    }
+
+    /** A migration copies a result only if it has an oplog entry, and waits only for transactions with a document lock. */
+    private void announceToMigrations(CollectionEntry collection) {
+        lock(collection.ident(), transaction.term().nextRecord(collection));
+        Optional<Ownership> current =
+                views.catalog().byIdent(collection.ident()).flatMap(CollectionEntry::ownership);
+        if (!current.equals(collection.ownership())
+                || current.filter(owned -> !owned.blocked().isEmpty()).isPresent()) {
+            throw ErrorCode.WRITE_CONFLICT.because("A range of %s is being migrated", collection.namespace());
+        }
+        transaction
+                .changes()
+                .noop(
+                        collection.namespace(),
+                        Optional.of(collection.uuid()),
+                        new BsonDocument("msg", new BsonString("upserted on another shard")));
+    }
+
+    private void lock(int collection, RecordId id) {
+        if (!transaction.locks().tryDocument(collection, id, Optional.empty())) {
+            throw ErrorCode.WRITE_CONFLICT.because("The session record is locked by another operation");
+        }
+    }
+
+    @Override
+    public void close() {
+        session.close();
+    }
+}

@@ -1,0 +1,81 @@
+package io.ostraka.router.gather;
+
+import io.ostraka.command.transaction.RouterTimestamp;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.ClusterTimeSource;
+import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Clock;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
+import org.bson.BsonType;
+import org.jspecify.annotations.NullMarked;
+
+/** Chooses the cluster times at which several shards read together. Thread-safe. */
+@NullMarked
+public final class ReadTimes {
+    private static final Set<String> READS = Set.of("find", "aggregate", "count", "distinct");
+
+    private final ClusterTimeSource time;
+    private final Clock clock;
+
+    public ReadTimes(ClusterTimeSource time, Clock clock) {
+        this.time = time;
+        this.clock = clock;
+    }
+
+    /** Returns a time later than any that this router has seen or returned, and no earlier than its wall clock. */
+    public synchronized BsonTimestamp next() {
+        BsonTimestamp wall = new BsonTimestamp(HybridClock.ofWall(clock.wallMillis()));
+        BsonTimestamp logical = new BsonTimestamp(time.clusterTime().getValue() + 1);
+        BsonTimestamp next = wall.compareTo(logical) > 0 ? wall : logical;
+        time.heard(next, true);
+        return next;
+    }
+
+    /** Rejects a read concern with a future time, which the shards would trust and advance their clocks to. */
+    public void checkReadConcern(Operation operation) {
+        RawDocument concern = operation.options().readConcern().orElse(RawDocument.EMPTY);
+        for (RawCursor field = concern.cursor(); field.next(); ) {
+            if (field.type() == BsonType.TIMESTAMP) {
+                BsonTimestamp requested = field.value().asTimestamp();
+                time.heard(requested, false);
+                if (time.clusterTime().compareTo(requested) < 0) {
+                    throw ErrorCode.INVALID_OPTIONS.because(
+                            "readConcern %s value must not be greater than the current clusterTime", field.name());
+                }
+            }
+        }
+    }
+
+    /** Gives a causally consistent read of several shards one snapshot, so that it cannot see half a commit. */
+    List<ShardRequest> forCausalRead(List<ShardRequest> requests, Operation operation) {
+        if (requests.size() < 2
+                || !READS.contains(operation.command())
+                || !requests.getFirst().read()
+                || requests.getFirst().command().find("shardVersion") == null
+                || !(operation.options().readConcern().orElse(RawDocument.EMPTY).get("afterClusterTime")
+                        instanceof BsonTimestamp after)) {
+            return requests;
+        }
+        boolean primary = operation
+                .options()
+                .readPreference()
+                .map(preference -> new BsonString("primary").equals(preference.get("mode")))
+                .orElse(true);
+        // A secondary would have to wait for a new write to reach the current time.
+        return at(primary ? next() : Collections.max(List.of(after, time.operationTime())), requests);
+    }
+
+    /** Makes all requests read at one time. A shard that cannot do so returns StaleConfig. */
+    public static List<ShardRequest> at(BsonTimestamp snapshot, List<ShardRequest> requests) {
+        return requests.stream()
+                .map(request -> request.withCommand(RouterTimestamp.SNAPSHOT.addTo(request.command(), snapshot)))
+                .toList();
+    }
+}

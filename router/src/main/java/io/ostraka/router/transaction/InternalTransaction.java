@@ -1,0 +1,49 @@
+package io.ostraka.router.transaction;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Operation;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** A transaction that a router runs for a write outside a transaction. Closing it without a commit aborts it. */
+@NullMarked
+public final class InternalTransaction implements AutoCloseable {
+    private final RoutedTransactions registry;
+    private final RoutedTransaction transaction;
+    private final Operation operation;
+
+    InternalTransaction(RoutedTransactions registry, RoutedTransaction transaction, Operation operation) {
+        this.registry = registry;
+        this.transaction = transaction;
+        this.operation = operation;
+    }
+
+    /** The operation under which to send the statements. */
+    public Operation operation() {
+        return operation;
+    }
+
+    /**
+     * Commits with the client's write concern.
+     *
+     * @return the commit's reply, or empty if the transaction aborted
+     * @throws CommandException if the outcome is unknown
+     */
+    public Optional<RawDocument> commit() {
+        try {
+            return Optional.of(registry.committer().commit(transaction, operation));
+        } catch (CommandException error) {
+            if (transaction.state() == RoutedTransaction.State.ABORTED) {
+                return Optional.empty();
+            }
+            throw error;
+        }
+    }
+
+    @Override
+    public void close() {
+        registry.committer().abortImplicitly(transaction, "abort");
+        registry.releaseInternal(transaction);
+    }
+}

@@ -1,0 +1,198 @@
+package io.ostraka.router.transaction;
+
+import io.ostraka.command.dispatch.RetryLabels;
+import io.ostraka.command.transaction.ParticipantOptions;
+import io.ostraka.command.transaction.ParticipantReply;
+import io.ostraka.command.transaction.TransactionId;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.ShardId;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.bson.BsonTimestamp;
+import org.jspecify.annotations.NullMarked;
+
+/** A router's state for one transaction. Thread-safe. */
+@NullMarked
+public final class RoutedTransaction {
+    enum State {
+        OPEN,
+        /** The client has requested the commit. No writer has received it yet. */
+        COMMITTING_READERS,
+        /** Only the coordinator knows the outcome. */
+        COMMITTING_WRITERS,
+        COMMITTED,
+        ABORTED_BY_CLIENT,
+        ABORTED
+    }
+
+    private static final Set<String> REPLACED_FIELDS = Set.of("readConcern", "writeConcern", "lsid", "txnNumber");
+
+    private final TransactionId id;
+    private final ParticipantOptions initial;
+    private final Set<ShardId> participants = new LinkedHashSet<>();
+    private final Set<ShardId> writers = new LinkedHashSet<>();
+    private final ReentrantLock lock = new ReentrantLock();
+    private ParticipantOptions options;
+    private boolean canPrepare = true;
+    private Optional<CommandException> failure = Optional.empty();
+    private volatile State state = State.OPEN;
+
+    RoutedTransaction(TransactionId id, ParticipantOptions options) {
+        this.id = id;
+        this.options = options;
+        initial = options;
+    }
+
+    public TransactionId id() {
+        return id;
+    }
+
+    boolean isInternal() {
+        return initial.isInternal();
+    }
+
+    State state() {
+        return state;
+    }
+
+    /** Returns the previous state. */
+    synchronized State moveTo(State next) {
+        State previous = state;
+        state = next;
+        failure = Optional.empty();
+        return previous;
+    }
+
+    /** Returns whether this is the first attempt to commit. Throws NoSuchTransaction after an abort. */
+    synchronized boolean startCommit() {
+        if (state == State.ABORTED || state == State.ABORTED_BY_CLIENT) {
+            throw id.notFound();
+        }
+        return state == State.OPEN && moveTo(State.COMMITTING_READERS) == State.OPEN;
+    }
+
+    synchronized boolean abortIfOpen() {
+        return state == State.OPEN && moveTo(State.ABORTED) == State.OPEN;
+    }
+
+    /** Runs a command of this transaction after the previous one has ended. */
+    public <T> T exclusively(Operation operation, Supplier<T> command) {
+        operation.awaitLock(lock, TimeUnit.MINUTES.toNanos(1));
+        try {
+            return command.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Throws unless the transaction accepts statements. */
+    public void checkOpen() {
+        switch (state) {
+            case OPEN -> {}
+            case ABORTED, ABORTED_BY_CLIENT -> throw id.notFound();
+            case COMMITTED ->
+                throw ErrorCode.TRANSACTION_COMMITTED.because(
+                        "Transaction with { txnNumber: %d } has been committed.", id.number());
+            case COMMITTING_READERS, COMMITTING_WRITERS ->
+                throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
+                        "Transaction with { txnNumber: %d } is committing. Retry commitTransaction to learn its outcome.",
+                        id.number());
+        }
+    }
+
+    /** Chooses the snapshot time unless a participant has. A single first participant may choose a later one. */
+    public synchronized void chooseTime(int shards, Supplier<BsonTimestamp> now) {
+        if (shards > 1 && options.snapshot() == ParticipantOptions.Snapshot.AT_LEAST) {
+            fixTime(now.get().getValue());
+        }
+    }
+
+    private void fixTime(long time) {
+        options = new ParticipantOptions(ParticipantOptions.Snapshot.EXACT, time, Optional.empty());
+    }
+
+    /** Adds a shard as a participant, and returns the command as a statement for it. */
+    public synchronized RawDocument statementFor(ShardId shard, RawDocument command) {
+        checkOpen();
+        if (failure.isPresent()) {
+            throw failure.get();
+        }
+        RawBuilder statement = new RawBuilder(command.size() + 256);
+        for (RawCursor field = command.cursor(); field.next(); ) {
+            if (!REPLACED_FIELDS.contains(field.name())) {
+                statement.element(field);
+            }
+        }
+        options.addTo(id.addTo(statement));
+        if (participants.add(shard)) {
+            statement.put("startTransaction", true);
+        }
+        return statement.build();
+    }
+
+    /** Records a participant's reply. */
+    public synchronized void onReply(ShardId shard, RawDocument reply) {
+        ParticipantReply status = ParticipantReply.of(reply).orElseThrow();
+        if (options.snapshot() == ParticipantOptions.Snapshot.AT_LEAST) {
+            fixTime(status.time());
+        }
+        if (status.wrote()) {
+            writers.add(shard);
+            canPrepare &= status.canPrepare();
+            if (writers.size() > 1 && !canPrepare) {
+                failure = Optional.of(ParticipantReply.formatTooOld());
+            }
+        }
+    }
+
+    /** Records a participant's error. Only errors that make the router retarget the statement are harmless. */
+    public synchronized void onError(ShardId shard, RawDocument statement, CommandException error) {
+        if (!RetryLabels.needsRetargeting(error.code())) {
+            failure = failure.or(() -> Optional.of(error));
+        } else if (statement.find("startTransaction") != null) {
+            participants.remove(shard);
+        }
+    }
+
+    /** The error after which the transaction cannot commit, even if the statement tolerated it. */
+    public synchronized Optional<CommandException> failure() {
+        return failure;
+    }
+
+    /** Whether the client named the snapshot time. */
+    boolean hasClientTime() {
+        return initial.snapshot() == ParticipantOptions.Snapshot.EXACT;
+    }
+
+    /** Discards the first statement's participants and snapshot time. */
+    synchronized void reset() {
+        participants.clear();
+        writers.clear();
+        options = initial;
+        failure = Optional.empty();
+    }
+
+    synchronized List<ShardId> participants() {
+        return List.copyOf(participants);
+    }
+
+    /** The shards that wrote, starting with the coordinator. */
+    synchronized List<ShardId> writers() {
+        return List.copyOf(writers);
+    }
+
+    /** The first shard that wrote. It decides the outcome. */
+    public synchronized Optional<ShardId> coordinator() {
+        return writers.stream().findFirst();
+    }
+}

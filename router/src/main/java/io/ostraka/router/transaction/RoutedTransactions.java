@@ -1,0 +1,140 @@
+package io.ostraka.router.transaction;
+
+import io.ostraka.command.transaction.ParticipantOptions;
+import io.ostraka.command.transaction.TransactionId;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.ClusterTimeSource;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Ids;
+import io.ostraka.router.remote.Shards;
+import io.ostraka.router.remote.Threads;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
+import org.jspecify.annotations.NullMarked;
+
+/** The latest transaction of each session on a router. The least recently used are evicted. Thread-safe. */
+@NullMarked
+public final class RoutedTransactions {
+    /** An entry takes about 1 KB. */
+    private static final int MAX_SESSIONS = 50_000;
+
+    private final Map<RawDocument, RoutedTransaction> bySession = new LinkedHashMap<>(16, 0.75f, true);
+    /** Reusing internal sessions keeps their number at the peak concurrency. */
+    private final Deque<TransactionId> idleInternalSessions = new ArrayDeque<>();
+
+    private final TransactionCounters counters = new TransactionCounters();
+    private final TransactionCommitter committer;
+    private final ClusterTimeSource time;
+    private final Ids ids;
+
+    public RoutedTransactions(Shards shards, Threads threads, ClusterTimeSource time, Clock clock, Ids ids) {
+        committer = new TransactionCommitter(shards, threads, counters, clock);
+        this.time = time;
+        this.ids = ids;
+    }
+
+    public TransactionCommitter committer() {
+        return committer;
+    }
+
+    /** Returns the transaction of a client's statement, and starts it for the first statement. */
+    public RoutedTransaction startOrContinue(Operation operation) {
+        if (operation.options().transaction() != Operation.InTransaction.STARTS) {
+            return get(operation);
+        }
+        RoutedTransaction transaction = new RoutedTransaction(TransactionId.of(operation), snapshotOptions(operation));
+        register(transaction).ifPresent(replaced -> committer.abortImplicitly(replaced, "superseded"));
+        counters.started();
+        return transaction;
+    }
+
+    private ParticipantOptions snapshotOptions(Operation operation) {
+        RawDocument concern = operation.options().readConcern().orElse(RawDocument.EMPTY);
+        if (concern.get("atClusterTime") instanceof BsonTimestamp at) {
+            return new ParticipantOptions(ParticipantOptions.Snapshot.EXACT, at.getValue(), Optional.empty());
+        }
+        BsonTimestamp least = time.operationTime();
+        if (concern.get("afterClusterTime") instanceof BsonTimestamp after && after.compareTo(least) > 0) {
+            least = after;
+        }
+        return new ParticipantOptions(ParticipantOptions.Snapshot.AT_LEAST, least.getValue(), Optional.empty());
+    }
+
+    private synchronized Optional<RoutedTransaction> register(RoutedTransaction transaction) {
+        if (find(transaction.id()).isPresent()) {
+            throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "Cannot start a transaction with txnNumber %d on this session because that number has been used; use a higher one",
+                    transaction.id().number());
+        }
+        RoutedTransaction replaced = bySession.put(transaction.id().lsid(), transaction);
+        return Optional.ofNullable(
+                bySession.size() > MAX_SESSIONS
+                        ? bySession.remove(bySession.keySet().iterator().next())
+                        : replaced);
+    }
+
+    /** Returns an operation's transaction, or throws NoSuchTransaction. */
+    public RoutedTransaction get(Operation operation) {
+        TransactionId id = TransactionId.of(operation);
+        return find(id).orElseThrow(id::notFound);
+    }
+
+    /** Returns a transaction if it ran on this router. Throws TransactionTooOld if its session has a newer one. */
+    public synchronized Optional<RoutedTransaction> find(TransactionId id) {
+        RoutedTransaction known = bySession.get(id.lsid());
+        if (known != null && known.id().number() > id.number()) {
+            throw ErrorCode.TRANSACTION_TOO_OLD.because(
+                    "Cannot continue transaction %d: a newer one with txnNumber %d has already started",
+                    id.number(), known.id().number());
+        }
+        return Optional.ofNullable(known).filter(transaction -> transaction.id().equals(id));
+    }
+
+    /** Starts a transaction that carries out part of a client's write. */
+    public synchronized InternalTransaction startInternal(Operation write) {
+        TransactionId last = idleInternalSessions.pollFirst();
+        TransactionId id = last == null
+                ? new TransactionId(
+                        new RawBuilder().put("id", new BsonBinary(ids.uuid())).build(), 1)
+                : new TransactionId(last.lsid(), last.number() + 1);
+        RoutedTransaction transaction = new RoutedTransaction(
+                id,
+                new ParticipantOptions(
+                        ParticipantOptions.Snapshot.LATEST,
+                        0,
+                        write.options().txnNumber().isPresent()
+                                ? Optional.of(TransactionId.of(write))
+                                : Optional.empty()));
+        bySession.put(id.lsid(), transaction);
+        return new InternalTransaction(
+                this,
+                transaction,
+                write.part(write.command(), write.request(), write.options().inTransaction(id.lsid(), id.number())));
+    }
+
+    synchronized void releaseInternal(RoutedTransaction transaction) {
+        bySession.remove(transaction.id().lsid());
+        if (transaction.state() != RoutedTransaction.State.COMMITTING_WRITERS) {
+            idleInternalSessions.addFirst(transaction.id());
+        }
+    }
+
+    /** Removes an ended session, and aborts its open transaction. */
+    public synchronized void forget(RawDocument lsid) {
+        Optional.ofNullable(bySession.remove(lsid)).ifPresent(committer::abortInBackground);
+    }
+
+    /** Returns {@code serverStatus.transactions}. */
+    public BsonDocument statistics() {
+        return counters.toBson();
+    }
+}

@@ -1,0 +1,2 @@
+/** Tracks the participants and snapshot time of each transaction, and starts its commit or abort. */
+package io.ostraka.router.transaction;

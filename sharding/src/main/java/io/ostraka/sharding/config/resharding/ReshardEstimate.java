@@ -1,0 +1,121 @@
+package io.ostraka.sharding.config.resharding;
+
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.sharding.catalog.ReshardPlan;
+import io.ostraka.sharding.config.zones.Zones;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardEstimateReply;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** Projects the disk space and time that each shard needs for a resharding operation. Single use. */
+@NullMarked
+final class ReshardEstimate {
+    /** The assumed speed of one shard. The defaults describe an idle cluster with less than one core per shard. */
+    record Rates(long bytesPerSecond, long indexEntriesPerSecond) {
+        /** Parses {@code dryRun}, which is a boolean or a document of rates. */
+        static Optional<Rates> parse(Fields fields) {
+            boolean custom =
+                    fields.value("dryRun").filter(BsonValue::isDocument).isPresent();
+            if (!custom && !fields.bool("dryRun", false)) {
+                return Optional.empty();
+            }
+            Fields given = fields.nested("dryRun", custom ? fields.requiredDocument("dryRun") : RawDocument.EMPTY);
+            Rates rates = new Rates(
+                    given.wholeNumber("bytesPerSecond", 30_000_000),
+                    given.wholeNumber("indexEntriesPerSecond", 50_000));
+            given.refuseUnknown();
+            if (rates.bytesPerSecond <= 0 || rates.indexEntriesPerSecond <= 0) {
+                throw ErrorCode.BAD_VALUE.because("The rates in dryRun must be positive");
+            }
+            return Optional.of(rates);
+        }
+    }
+
+    private static final class Load {
+        int chunks;
+        long freeBytes;
+        long sentBytes;
+        double documents;
+        double dataBytes;
+        double indexBytes;
+        double indexEntries;
+    }
+
+    private final Map<ShardId, Load> shards = new TreeMap<>();
+    private final TreeMap<byte[], Load> recipientsByMin = new TreeMap<>(Arrays::compareUnsigned);
+    private int sampled;
+
+    ReshardEstimate(ShardKey key, List<ReshardPlan.Part> chunks) {
+        for (ReshardPlan.Part chunk : chunks) {
+            Load load = shards.computeIfAbsent(chunk.shard(), _ -> new Load());
+            load.chunks++;
+            recipientsByMin.put(
+                    Zones.range(key, new BsonDocument("min", chunk.min()).append("max", chunk.max()))
+                            .min(),
+                    load);
+        }
+    }
+
+    /** Distributes a shard's current data over the recipients. */
+    void add(ShardId shard, ReshardEstimateReply reply) {
+        Load donor = shards.computeIfAbsent(shard, _ -> new Load());
+        donor.freeBytes = reply.freeBytes();
+        donor.sentBytes = reply.dataBytes();
+        sampled += reply.samples().size();
+        double weight = (double) reply.documents() / reply.samples().size();
+        double byteWeight = (double) reply.dataBytes()
+                / reply.samples().stream()
+                        .mapToLong(ReshardEstimateReply.Sample::dataBytes)
+                        .sum();
+        for (ReshardEstimateReply.Sample sample : reply.samples()) {
+            Load recipient = recipientsByMin.floorEntry(sample.key().getData()).getValue();
+            recipient.documents += weight;
+            recipient.dataBytes += byteWeight * sample.dataBytes();
+            recipient.indexBytes += weight * sample.indexBytes();
+            recipient.indexEntries += weight * sample.indexEntries();
+        }
+    }
+
+    BsonDocument toBson(Rates rates) {
+        BsonArray list = new BsonArray();
+        long longest = 0;
+        for (Map.Entry<ShardId, Load> shard : shards.entrySet()) {
+            Load load = shard.getValue();
+            long required = Math.round(load.dataBytes + load.indexBytes);
+            long seconds = (long) Math.ceil(Math.max(load.dataBytes, (double) load.sentBytes) / rates.bytesPerSecond()
+                    + load.indexEntries / rates.indexEntriesPerSecond());
+            longest = Math.max(longest, seconds);
+            list.add(new BsonDocument("shard", new BsonString(shard.getKey().name()))
+                    .append("chunks", new BsonInt32(load.chunks))
+                    .append("documents", new BsonInt64(Math.round(load.documents)))
+                    .append("dataBytes", new BsonInt64(Math.round(load.dataBytes)))
+                    .append("requiredDiskBytes", new BsonInt64(required))
+                    .append("freeDiskBytes", new BsonInt64(load.freeBytes))
+                    .append("fits", BsonBoolean.valueOf(required < load.freeBytes))
+                    .append("estimatedSeconds", new BsonInt64(seconds)));
+        }
+        return new BsonDocument("dryRun", BsonBoolean.TRUE)
+                .append("estimatedSeconds", new BsonInt64(longest))
+                .append("shards", list)
+                .append("sampledDocuments", new BsonInt32(sampled))
+                .append(
+                        "assumedRates",
+                        new BsonDocument("bytesPerSecond", new BsonInt64(rates.bytesPerSecond()))
+                                .append("indexEntriesPerSecond", new BsonInt64(rates.indexEntriesPerSecond())));
+    }
+}

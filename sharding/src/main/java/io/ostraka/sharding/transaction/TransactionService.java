@@ -1,0 +1,149 @@
+package io.ostraka.sharding.transaction;
+
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.transaction.CommitRequests.CoordinateCommitRequest;
+import io.ostraka.command.transaction.CommitRequests.DecisionRequest;
+import io.ostraka.command.transaction.CommitRequests.OutcomeRequest;
+import io.ostraka.command.transaction.TransactionId;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.time.Clock;
+import io.ostraka.node.apply.PreparedTransaction;
+import io.ostraka.node.command.transaction.TransactionCommands;
+import io.ostraka.node.transaction.CommitDecisions;
+import io.ostraka.node.transaction.TransactionEnds;
+import io.ostraka.node.view.Views;
+import io.ostraka.sharding.loop.Loop;
+import io.ostraka.sharding.shard.ConfigLink;
+import io.ostraka.wire.client.ClusterClient;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A shard's two-phase commit commands, and the task that finishes interrupted commits. One per term as primary. */
+@NullMarked
+public final class TransactionService implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionService.class);
+    private static final Duration INTERVAL = Duration.ofMillis(500);
+    private static final long ATTEMPT_TIMEOUT_MILLIS = 5_000;
+    private static final int MAX_ATTEMPTS_AT_ONCE = 1_000;
+
+    /** @param duty an operation that is alive only while this member is primary */
+    public record Parts(
+            Views views,
+            TransactionEnds participant,
+            CommitDecisions decisions,
+            ClusterClient client,
+            ConfigLink config,
+            Supplier<ShardId> self,
+            Supplier<Operation> duty,
+            Clock clock) {}
+
+    private final Parts parts;
+    private final ShardDirectory shards;
+    private final TransactionCoordinator coordinator;
+    private final Loop loop;
+    private final Set<Object> attempts = ConcurrentHashMap.newKeySet();
+    private Set<TransactionId> previouslyPrepared = Set.of();
+
+    public TransactionService(Parts parts) {
+        this.parts = parts;
+        shards = new ShardDirectory(parts.client(), parts.config());
+        coordinator = new TransactionCoordinator(parts.decisions(), shards, parts.self(), parts.clock());
+        loop = new Loop(parts.clock());
+    }
+
+    public void start() {
+        coordinator.resume();
+        loop.start("transaction-recovery", INTERVAL, this::recover);
+    }
+
+    private void recover() {
+        attempt("refresh", shards::refreshAfterFailure);
+        Set<TransactionId> prepared = new HashSet<>();
+        for (PreparedTransaction transaction : parts.views().prepared()) {
+            TransactionId id = transaction.id();
+            prepared.add(id);
+            if (previouslyPrepared.contains(id)) {
+                transaction
+                        .coordinator()
+                        .ifPresent(shard -> attempt(
+                                id,
+                                operation -> parts.participant()
+                                        .applyDecision(
+                                                new DecisionRequest(
+                                                        id,
+                                                        OutcomeRequest.parseReply(shards.run(
+                                                                shard, new OutcomeRequest(id).toRaw(), operation))),
+                                                operation)));
+            }
+        }
+        previouslyPrepared = prepared;
+        coordinator.abandoned().forEach(id -> attempt(id, operation -> coordinator.finishAbandoned(id, operation)));
+        coordinator.deleteDelivered(parts.duty().get());
+    }
+
+    /** Each attempt has its own thread, so that an unreachable shard delays only its own transactions. */
+    private void attempt(Object key, Consumer<Operation> step) {
+        if (attempts.size() < MAX_ATTEMPTS_AT_ONCE && attempts.add(key)) {
+            Thread.ofVirtual().name("transaction-recovery").start(() -> {
+                try {
+                    step.accept(parts.duty()
+                            .get()
+                            .task("recoverTransaction", Deadline.in(parts.clock(), ATTEMPT_TIMEOUT_MILLIS)));
+                } catch (CommandException error) {
+                    LOG.debug("Recovery of {} will be retried: {}", key, error.getMessage());
+                } finally {
+                    attempts.remove(key);
+                }
+            });
+        }
+    }
+
+    public List<Command<?>> commands() {
+        return List.of(
+                TransactionCommands.internal(
+                        CoordinateCommitRequest.NAME,
+                        CoordinateCommitRequest::parse,
+                        (request, operation) -> asPrimary().commit(request, operation)),
+                TransactionCommands.internal(
+                        OutcomeRequest.NAME,
+                        OutcomeRequest::parse,
+                        (request, operation) -> OutcomeRequest.reply(asPrimary().outcome(request.id(), operation))),
+                TransactionCommands.internal(DecisionRequest.NAME, DecisionRequest::parse, (request, operation) -> {
+                    parts.participant().applyDecision(request, operation);
+                    return RawDocument.EMPTY;
+                }));
+    }
+
+    private TransactionCoordinator asPrimary() {
+        parts.duty().get().checkAlive();
+        return coordinator;
+    }
+
+    /** Returns the commits in progress, for {@code $currentOp}. */
+    public List<BsonDocument> currentOperations() {
+        return coordinator.currentOperations();
+    }
+
+    /** Returns {@code serverStatus.twoPhaseCommitCoordinator}. */
+    public BsonDocument statistics() {
+        return coordinator.statistics();
+    }
+
+    @Override
+    public void close() {
+        loop.close();
+    }
+}

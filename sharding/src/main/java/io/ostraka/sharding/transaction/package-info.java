@@ -1,0 +1,2 @@
+/** Two-phase commit: the coordinator, and the recovery of prepared participants. */
+package io.ostraka.sharding.transaction;
