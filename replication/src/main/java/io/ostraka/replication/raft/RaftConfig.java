@@ -41,6 +41,8 @@ final class RaftConfig {
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
         RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf("16MB"));
+        // Writes may wait for a new member once it votes. The default gap of 1,000 entries can be a gigabyte.
+        RaftServerConfigKeys.setStagingCatchupGap(properties, 32);
         RaftServerConfigKeys.setStagingTimeout(properties, millis(CHECKPOINT_CHUNK_TIMEOUT_MILLIS));
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf("4MB"));
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
