@@ -96,9 +96,22 @@ public final class ShardServer implements AutoCloseable {
         guard = parts.guard();
         config = new ConfigLink(parts.client(), member.clock(), this::identity);
         PlacementRefresher refresher = new PlacementRefresher(
-                member, config, this::identity, parts.clock(), parts.orphanDelayMillis(), parts.refreshes());
+                member.views(),
+                member.atomicWrite(),
+                config,
+                this::identity,
+                parts.clock(),
+                parts.orphanDelayMillis(),
+                parts.refreshes());
         ClientLoad load = new ClientLoad(parts.clock());
-        deleter = new RangeDeleter(member, parts.clock(), RangeDeleter.Limits.DEFAULT, parts.counters(), load);
+        deleter = new RangeDeleter(
+                member.views(),
+                member.mover(),
+                member.atomicWrite(),
+                parts.clock(),
+                RangeDeleter.Limits.DEFAULT,
+                parts.counters(),
+                load);
         MoverParts moving = new MoverParts(
                 member,
                 parts.client(),
@@ -112,9 +125,28 @@ public final class ShardServer implements AutoCloseable {
                 load);
         mover = new Mover(moving);
         resharder = new Resharder(moving, this::identity);
-        splitter = new Splitter(member, refresher, config, this::identity, parts.clock(), Splitter.Limits.DEFAULT);
-        CollectionPreparation preparation = new CollectionPreparation(member);
-        placement = new PlacementCommands(member, refresher, parts.guard(), new Identities(), deleter, preparation);
+        splitter =
+                new Splitter(member.views(), refresher, config, this::identity, parts.clock(), Splitter.Limits.DEFAULT);
+        CollectionPreparation preparation = new CollectionPreparation(
+                member.views(),
+                member.collections(),
+                member.indexes(),
+                member.unseenCollections(),
+                member.atomicWrite(),
+                member.parts().terms(),
+                member.settings().clock());
+        placement = new PlacementCommands(
+                member.views(),
+                member.collections(),
+                member.unseenCollections(),
+                member.unseenIndexes(),
+                member.atomicWrite(),
+                member.transactions(),
+                refresher,
+                parts.guard(),
+                new Identities(),
+                deleter,
+                preparation);
         blocks = new AbandonedBlocks(member, config, refresher, preparation, parts.clock());
         transactions = new TransactionService(new TransactionService.Parts(
                 member.views(),
@@ -128,7 +160,7 @@ public final class ShardServer implements AutoCloseable {
         member.keepOplogFrom(this::followedFrom);
         parts.guard()
                 .open(new ShardGuard.Parts(
-                        member, refresher, config, this::identity, splitter, parts.counters(), load));
+                        member.views(), refresher, config, this::identity, splitter, parts.counters(), load));
         statistics =
                 new ShardStatistics(config, refresher, parts.guard(), deleter, parts.counters(), parts.refreshes());
     }
@@ -202,12 +234,17 @@ public final class ShardServer implements AutoCloseable {
         all.addAll(mover.commands());
         transactions.commands().forEach(command -> all.add(StateGate.of(command, member)));
         all.addAll(resharder.commands());
-        all.add(SplitCommand.of(splitter, member));
-        all.add(SplitCommand.sizes(member));
-        all.add(HasRunCommand.of(member));
-        all.addAll(new ShapeCommands(member).all());
-        all.addAll(new ShardStateCommands(member, deleter, this::identity).all());
-        all.addAll(new VersionCommands(member, config, guard, this::identity).all());
+        all.add(SplitCommand.of(splitter, member.views()));
+        all.add(SplitCommand.sizes(member.views()));
+        all.add(HasRunCommand.of(member.sessions()));
+        all.addAll(new ShapeCommands(
+                        member.views(),
+                        member.indexes(),
+                        member.set().format(),
+                        member.settings().clock())
+                .all());
+        all.addAll(new ShardStateCommands(member.views(), member.set(), deleter, this::identity).all());
+        all.addAll(new VersionCommands(member.views(), config, guard, this::identity).all());
         return all;
     }
 

@@ -76,7 +76,9 @@ class RangeDeleterTest {
                 var client = com.mongodb.client.MongoClients.create(
                         "mongodb://" + process.address() + "/?directConnection=true");
                 RangeDeleter deleter = new RangeDeleter(
-                        process.member(),
+                        process.member().views(),
+                        process.member().mover(),
+                        process.member().atomicWrite(),
                         Clock.SYSTEM,
                         RangeDeleter.Limits.DEFAULT,
                         new ShardCounters(),

@@ -3,10 +3,13 @@ package io.ostraka.acceptance.structure;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import io.ostraka.command.dispatch.CommandRequirements;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -72,7 +75,8 @@ class StructureTest {
         return Stream.of(
                         reach,
                         cycles,
-                        Stream.of(DynamicTest.dynamicTest(writers.getDescription(), () -> writers.check(classes))))
+                        Stream.of(writers, memberIsNotAServiceLocator(), requirementsAreDeclaredOnce())
+                                .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(classes))))
                 .flatMap(rules -> rules);
     }
 
@@ -84,5 +88,38 @@ class StructureTest {
                 .dependOnClassesThat()
                 .resideInAPackage(library)
                 .as("only " + String.join(", ", packages) + " reach " + library);
+    }
+
+    private static ArchRule memberIsNotAServiceLocator() {
+        String assemblers = "NodeCommands|LocalCommands|MemberSections|ShardServer";
+        // Exemptions, like the mover and reshard packages. Do not add to them.
+        String exempt = "SnapshotOpener|StateGate|Transactional|TransactionCommands|ListDatabasesCommand"
+                + "|StatementRunner|UpdateCommand|DeleteCommand|CompactCommand|AbandonedBlocks";
+        return noClasses()
+                .that()
+                .resideInAnyPackage("io.ostraka.node..", "io.ostraka.sharding..")
+                .and()
+                .resideOutsideOfPackages("..node.member", "..sharding.mover", "..sharding.reshard")
+                .and()
+                .haveNameNotMatching(".*\\.(" + assemblers + "|" + exempt + ")(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName("io.ostraka.node.member.Member")
+                .as("classes receive what they use, not Member");
+    }
+
+    private static ArchRule requirementsAreDeclaredOnce() {
+        return noClasses()
+                .that()
+                .resideOutsideOfPackages("io.ostraka.command.spec", "io.ostraka.command.dispatch")
+                .and()
+                .haveNameNotMatching(".*\\.(TransactionCommands|TransactionsOnCluster|FindAndModifyOnCluster)(\\$.*)?")
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "creates requirements",
+                        access -> access.getTargetOwner().isEquivalentTo(CommandRequirements.class)
+                                && !Set.of("action", "scope", "adminOnly", "internal", "kind")
+                                        .contains(access.getName())))
+                .as("client commands declare their privileges in command.spec");
     }
 }

@@ -128,8 +128,14 @@ public final class ScaleBench {
 
     private static void fill(MemberProcess config) {
         Ids ids = Ids.system();
-        MemberStore store =
-                new MemberStore(config.member(), config.member().internal("bench", Deadline.never(Clock.SYSTEM)));
+        MemberStore store = new MemberStore(
+                config.member().views(),
+                config.member().collections(),
+                config.member().atomicWrite(),
+                config.member().set().format(),
+                config.member().clock(),
+                config.member().settings().clock(),
+                config.member().internal("bench", Deadline.never(Clock.SYSTEM)));
         BsonTimestamp now = store.tick();
         CollectionRow row = CollectionRow.create(
                 ORDERS, ids.uuid(), KEY, false, new Generation(ids.objectId(), now), Clock.SYSTEM.wallMillis());

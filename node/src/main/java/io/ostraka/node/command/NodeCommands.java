@@ -5,9 +5,10 @@ import io.ostraka.command.admin.CurrentOperations;
 import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.SnapshotReads;
 import io.ostraka.command.dispatch.Usage;
+import io.ostraka.command.spec.AdminSpecs;
+import io.ostraka.command.spec.ReplicationSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.command.collection.CloneCollectionAsCappedCommand;
 import io.ostraka.node.command.collection.CollModCommand;
@@ -40,12 +41,12 @@ import io.ostraka.node.command.read.PipelineOutput;
 import io.ostraka.node.command.read.PlanCacheCommands;
 import io.ostraka.node.command.read.QueryExplainer;
 import io.ostraka.node.command.replication.ReplicaSetCommands;
+import io.ostraka.node.command.replication.ReplicaSetStatus;
 import io.ostraka.node.command.statistics.CollStatsCommand;
 import io.ostraka.node.command.statistics.CollectionStats;
 import io.ostraka.node.command.statistics.DataSizeCommand;
 import io.ostraka.node.command.statistics.DbStatsCommand;
 import io.ostraka.node.command.statistics.SplitVectorCommand;
-import io.ostraka.node.command.support.ParsedCommand;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.command.support.SourceStage;
 import io.ostraka.node.command.support.StateGate;
@@ -111,33 +112,42 @@ public final class NodeCommands {
         }
         new TransactionCommands(member).all().forEach(each -> all.add(StateGate.of(each, member)));
         member.transactions().whenEnded(parts.cursors()::killTransaction);
-        all.addAll(new ReplicaSetCommands(member).all());
+        all.addAll(new ReplicaSetCommands(
+                        new SnapshotOpener(member),
+                        new ReplicaSetStatus(
+                                member.views(), member.set(), member.settings().clock()),
+                        member.atomicWrite(),
+                        member.set(),
+                        member.oplogBounds(),
+                        member.stamp())
+                .all());
         all.add(StateGate.of(
-                ParsedCommand.admin(
-                        "appendOplogNote",
-                        CommandRequirements.Kind.WRITE,
-                        fields -> fields.requiredDocument("data").toBson(),
-                        (data, operation) -> {
+                ReplicationSpecs.APPEND_OPLOG_NOTE
+                        .withParser(fields -> fields.requiredDocument("data").toBson())
+                        .handle((data, operation) -> {
                             member.note(data, operation);
                             return new BsonDocument();
                         }),
                 member));
-        all.addAll(new FsyncCommands(member).all());
-        all.addAll(new MaintenanceCommands(member).all());
+        all.addAll(
+                new FsyncCommands(member.engine(), member.set(), member.parts().proposer()).all());
+        all.addAll(new MaintenanceCommands(
+                        member.views(),
+                        member.engine(),
+                        member.parts().terms(),
+                        member.settings().clock())
+                .all());
         StoredConcerns concerns = member.concerns();
-        all.add(ParsedCommand.admin(
-                "getDefaultRWConcern",
-                CommandRequirements.Kind.STATELESS,
-                fields -> fields.bool("inMemory", false),
-                (_, _) -> shown(concerns.row(), member)));
+        all.add(AdminSpecs.GET_DEFAULT_RW_CONCERN
+                .withParser(fields -> fields.bool("inMemory", false))
+                .handle((_, _) -> shown(concerns.row(), member)));
         all.add(StateGate.of(
-                ParsedCommand.admin(
-                        "setDefaultRWConcern",
-                        CommandRequirements.Kind.WRITE,
-                        ConcernDefaults::parse,
-                        (wanted, operation) -> shown(Optional.of(concerns.change(wanted, operation)), member)),
+                AdminSpecs.SET_DEFAULT_RW_CONCERN
+                        .withParser(ConcernDefaults::parse)
+                        .handle((wanted, operation) -> shown(Optional.of(concerns.change(wanted, operation)), member)),
                 member));
-        all.addAll(new ClusterSettingsCommands(member).all());
+        all.addAll(new ClusterSettingsCommands(member.rules(), member::upgradeFormat)
+                .all(command -> StateGate.of(command, member)));
         return List.copyOf(all);
     }
 
@@ -148,58 +158,111 @@ public final class NodeCommands {
     /** Returns the commands that access one store. */
     private static List<Command<?>> documents(Parts parts) {
         Member member = parts.member();
-        QueryExplainer explaining = new QueryExplainer(member, parts.process());
-        InsertCommand insert = new InsertCommand(member);
+        SnapshotOpener reading = new SnapshotOpener(member);
+        UpdateExecutor updates = new UpdateExecutor(
+                member.editor(),
+                member::editor,
+                member::context,
+                member.settings().ids());
+        CollectionStats stats = new CollectionStats(
+                member.views(),
+                member.engine(),
+                member.settings().address(),
+                member.settings().clock());
+        QueryExplainer explaining = new QueryExplainer(
+                reading, member.settings().address(), member.settings().clock(), parts.process());
+        InsertCommand insert =
+                new InsertCommand(member.views(), member.settings().guard(), member::inserter, member.sessions());
         UpdateCommand update = new UpdateCommand(member);
         DeleteCommand delete = new DeleteCommand(member);
-        CreateCommand create = new CreateCommand(member);
-        PipelineOutput output = new PipelineOutput(member, create, insert, update);
-        AggregateCommand aggregate = new AggregateCommand(member, parts.cursors(), stages(parts), explaining, output);
-        List<Command<?>> all = new ArrayList<>(new PlanCacheCommands(member).all());
+        CreateCommand create = new CreateCommand(
+                member.views(),
+                member.settings().guard(),
+                member.collections(),
+                member.profiles(),
+                member.transactions(),
+                member.parts());
+        PipelineOutput output = new PipelineOutput(
+                member.views(),
+                member.collections(),
+                member::context,
+                member.settings().clock(),
+                member.settings().ids(),
+                create,
+                insert,
+                update);
+        AggregateCommand aggregate = new AggregateCommand(
+                reading, member.views(), member::context, parts.cursors(), stages(parts), explaining, output);
+        List<Command<?>> all = new ArrayList<>(
+                new PlanCacheCommands(member.views(), member.settings().address()).all());
         all.addAll(List.of(
                 aggregate,
                 new BulkWriteCommand(insert, update, delete, parts.cursors()),
-                new CloneCollectionAsCappedCommand(member),
-                new CollModCommand(member),
+                new CloneCollectionAsCappedCommand(
+                        reading,
+                        member.collections(),
+                        member::inserter,
+                        member.settings().clock()),
+                new CollModCommand(reading, member.views(), member.settings().guard(), member.collections()),
                 new CompactCommand(member),
-                new DbHashCommand(member),
-                new CollStatsCommand(member),
-                new ConvertToCappedCommand(member),
-                new CountCommand(member, aggregate),
+                new DbHashCommand(
+                        member.views(),
+                        member.settings().address(),
+                        member.settings().clock()),
+                new CollStatsCommand(reading, stats),
+                new ConvertToCappedCommand(member.settings().guard(), member.collections()),
+                new CountCommand(reading, aggregate),
                 create,
-                new CreateIndexesCommand(member),
-                new DataSizeCommand(member),
-                new DbStatsCommand(member),
+                new CreateIndexesCommand(
+                        member.views(),
+                        member.settings().guard(),
+                        member.indexes(),
+                        member.transactions(),
+                        member.set().format(),
+                        member.parts()),
+                new DataSizeCommand(reading, member.settings().clock()),
+                new DbStatsCommand(stats, member.views(), member::disk),
                 delete,
-                new DistinctCommand(member, aggregate),
-                new DropCommand(member),
-                new DropDatabaseCommand(member),
-                new DropIndexesCommand(member),
-                new ExplainCommand(explaining, aggregate, new UpdateExecutor(member)),
+                new DistinctCommand(reading, aggregate),
+                new DropCommand(member.views(), member.settings().guard(), member.collections(), member.profiles()),
+                new DropDatabaseCommand(member.collections(), member.profiles()),
+                new DropIndexesCommand(member.views(), member.settings().guard(), member.indexes()),
+                new ExplainCommand(explaining, aggregate, updates),
                 new FileMd5Command(aggregate),
-                new FindAndModifyCommand(member),
-                new FindCommand(member, parts.cursors(), aggregate),
+                new FindAndModifyCommand(
+                        reading, updates, member.settings().guard(), member.sessions(), member::context),
+                new FindCommand(reading, member.views(), member::context, parts.cursors(), aggregate),
                 insert,
-                new ListCollectionsCommand(member, parts.cursors()),
+                new ListCollectionsCommand(reading, member.views(), parts.cursors()),
                 new ListDatabasesCommand(member),
-                new ListIndexesCommand(member, parts.cursors()),
-                new ReIndexCommand(member),
-                new RenameCollectionCommand(member),
-                new SplitVectorCommand(member),
+                new ListIndexesCommand(reading, parts.cursors()),
+                new ReIndexCommand(member.views(), member.indexes(), member.set()),
+                new RenameCollectionCommand(member.settings().guard(), member.collections()),
+                new SplitVectorCommand(reading),
                 update,
-                new ValidateCommand(member),
-                new ValidateMetadataCommand(member)));
+                new ValidateCommand(reading, member.parts().indexer(), member::context),
+                new ValidateMetadataCommand(member.views())));
         all.add(new ApplyOpsCommand(create, List.copyOf(all)));
         return all;
     }
 
     private static Map<String, SourceStage> stages(Parts parts) {
         Map<String, SourceStage> stages = new HashMap<>(parts.stages());
-        IndexStats indexes = new IndexStats(parts.member());
+        Member member = parts.member();
+        IndexStats indexes = new IndexStats(
+                member.views(),
+                member.set(),
+                member.settings().address(),
+                member.settings().clock());
         stages.put("$indexStats", (opened, _, options, _) -> indexes.stage(opened, options));
-        PlanCacheCommands plans = new PlanCacheCommands(parts.member());
+        PlanCacheCommands plans =
+                new PlanCacheCommands(member.views(), member.settings().address());
         stages.put("$planCacheStats", (opened, _, options, _) -> plans.stage(opened, options));
-        CollectionStats stats = new CollectionStats(parts.member());
+        CollectionStats stats = new CollectionStats(
+                member.views(),
+                member.engine(),
+                member.settings().address(),
+                member.settings().clock());
         stages.put(
                 "$collStats",
                 (opened, namespace, options, operation) ->

@@ -61,7 +61,6 @@ import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -441,6 +440,10 @@ public final class Member implements AutoCloseable {
         return new SessionWriter(parts);
     }
 
+    public AtomicWrite atomicWrite() {
+        return new AtomicWrite(parts);
+    }
+
     public MigrationWriter mover() {
         return new MigrationWriter(parts);
     }
@@ -466,15 +469,12 @@ public final class Member implements AutoCloseable {
 
     /** Replicates a row that changes nothing, and waits until it is applied: everything decided before is then, too. */
     public void noop(Operation operation) {
-        note(new BsonDocument("msg", new BsonString("noop")), operation);
+        atomicWrite().noop(operation);
     }
 
     /** The same with something to read in the oplog. */
     public void note(BsonDocument message, Operation operation) {
-        transact(List.of(), List.of(), operation, write -> {
-            write.noop(new Namespace("admin", "noop"), message);
-            return null;
-        });
+        atomicWrite().note(message, operation);
     }
 
     /** The same, unless something of that time or a later one is applied. Many who want that at once share one. */

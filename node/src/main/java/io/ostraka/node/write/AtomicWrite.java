@@ -246,4 +246,17 @@ public final class AtomicWrite {
             changes.noop(namespace, message);
         }
     }
+
+    /** Commits a no-op. When it returns, every earlier committed write has been applied. */
+    public void noop(Operation operation) {
+        note(new BsonDocument("msg", new BsonString("noop")), operation);
+    }
+
+    /** Commits a no-op with a message in its oplog entry. */
+    public void note(BsonDocument message, Operation operation) {
+        run(List.of(), List.of(), operation, write -> {
+            write.noop(new Namespace("admin", "noop"), message);
+            return null;
+        });
+    }
 }

@@ -5,7 +5,6 @@ import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.CappedRequest;
 import io.ostraka.command.request.CatalogRequests.ClusterDropCollectionRequest;
@@ -27,8 +26,6 @@ import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.DatabasePlacement;
 import io.ostraka.router.routing.Routing;
 import java.util.List;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -38,23 +35,6 @@ import org.bson.BsonString;
  * tracked is changed by the config servers; what is not, by its database's primary shard.
  */
 final class CollectionCommands {
-    /** A command from its grammar and its rule. */
-    record Of<R>(
-            String name,
-            CommandRequirements needs,
-            Function<Fields, R> grammar,
-            BiFunction<R, Operation, RawDocument> rule)
-            implements Command<R> {
-        @Override
-        public R parse(Fields fields) {
-            return grammar.apply(fields);
-        }
-
-        @Override
-        public RawDocument run(R request, Operation operation) {
-            return rule.apply(request, operation);
-        }
-    }
 
     private final ClusterServices services;
     private final ConfigPassage config;

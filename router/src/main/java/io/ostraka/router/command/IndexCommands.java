@@ -5,7 +5,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.CatalogRequests.ChangeCollectionRequest;
 import io.ostraka.command.request.CollModRequest;
@@ -13,6 +13,7 @@ import io.ostraka.command.request.CreateIndexesRequest;
 import io.ostraka.command.request.DropIndexesRequest;
 import io.ostraka.command.request.ListIndexesRequest;
 import io.ostraka.command.request.PlanCacheRequest;
+import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -58,39 +59,28 @@ final class IndexCommands {
 
     List<Command<?>> all() {
         return List.of(
-                new CollectionCommands.Of<>(
-                        "collMod", CommandRequirements.write("collMod"), CollModRequest::parse, this::modify),
-                new CollectionCommands.Of<>(
-                        "createIndexes",
-                        CommandRequirements.write("createIndex"),
-                        CreateIndexesRequest::parse,
-                        this::create),
-                new CollectionCommands.Of<>(
-                        "dropIndexes", CommandRequirements.write("dropIndex"), DropIndexesRequest::parse, this::drop),
-                plans("planCacheClear"),
-                plans("planCacheClearFilters"),
-                plans("planCacheListFilters"),
-                plans("planCacheSetFilter"),
-                new CollectionCommands.Of<>(
-                        "listIndexes", CommandRequirements.read("listIndexes"), ListIndexesRequest::parse, this::list));
+                CatalogSpecs.COLL_MOD.handleRaw(this::modify),
+                CatalogSpecs.CREATE_INDEXES.handleRaw(this::create),
+                CatalogSpecs.DROP_INDEXES.handleRaw(this::drop),
+                plans(CatalogSpecs.PLAN_CACHE_CLEAR),
+                plans(CatalogSpecs.PLAN_CACHE_CLEAR_FILTERS),
+                plans(CatalogSpecs.PLAN_CACHE_LIST_FILTERS),
+                plans(CatalogSpecs.PLAN_CACHE_SET_FILTER),
+                CatalogSpecs.LIST_INDEXES.handleRaw(this::list));
     }
 
     /** A command about plans, which every shard that has the collection is sent. */
-    private Command<?> plans(String name) {
-        return new CollectionCommands.Of<>(
-                name, CommandRequirements.read(name), PlanCacheRequest::parse, (request, operation) -> {
-                    Namespace namespace = new Namespace(request.database(), request.collection());
-                    return services.retry()
-                            .run(
-                                    namespace,
-                                    operation,
-                                    routing -> routing.isNowhere()
-                                            ? RawDocument.EMPTY
-                                            : everywhere(
-                                                    routing,
-                                                    Forward.of(operation).build(),
-                                                    operation));
-                });
+    private Command<?> plans(CommandSpec<PlanCacheRequest> spec) {
+        return spec.handleRaw((request, operation) -> {
+            Namespace namespace = new Namespace(request.database(), request.collection());
+            return services.retry()
+                    .run(
+                            namespace,
+                            operation,
+                            routing -> routing.isNowhere()
+                                    ? RawDocument.EMPTY
+                                    : everywhere(routing, Forward.of(operation).build(), operation));
+        });
     }
 
     RawDocument create(CreateIndexesRequest request, Operation operation) {

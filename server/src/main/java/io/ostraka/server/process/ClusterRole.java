@@ -74,13 +74,27 @@ final class ClusterRole {
 
     private void lead(Member member, Clock clock, Function<CatalogStore, ConfigServer.Parts> parts) {
         Operation none = member.internal("catalog", Deadline.never(clock));
-        ConfigServer unstarted = ConfigServer.unstarted(parts.apply(new MemberStore(member, none)));
+        ConfigServer unstarted = ConfigServer.unstarted(parts.apply(new MemberStore(
+                member.views(),
+                member.collections(),
+                member.atomicWrite(),
+                member.set().format(),
+                member.clock(),
+                member.settings().clock(),
+                none)));
         commands.addAll(configCommands.like(unstarted.commands()));
         sections.put(
                 "shardedIndexConsistency",
                 () -> config.get().map(ConfigServer::indexConsistency).orElseGet(BsonDocument::new));
         member.leaderTasks().add(leadership -> {
-            MemberStore store = new MemberStore(member, member.during(leadership));
+            MemberStore store = new MemberStore(
+                    member.views(),
+                    member.collections(),
+                    member.atomicWrite(),
+                    member.set().format(),
+                    member.clock(),
+                    member.settings().clock(),
+                    member.during(leadership));
             store.prepare();
             ConfigServer leading = ConfigServer.start(parts.apply(store));
             config.set(Optional.of(leading));

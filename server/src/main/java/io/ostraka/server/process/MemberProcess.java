@@ -259,7 +259,7 @@ public final class MemberProcess implements AutoCloseable {
     }
 
     private Role role() {
-        MemberRole role = new MemberRole(member);
+        MemberRole role = new MemberRole(member.views(), member.set());
         return new Role() {
             @Override
             public boolean isWritable() {

@@ -5,13 +5,17 @@ import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.set.FormatVersion;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.storage.Rows;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -30,13 +34,30 @@ public final class MemberStore implements CatalogStore {
     /** Within which a commit must be decided. */
     private static final long COMMIT_MILLIS = 30_000;
 
-    private final Member member;
+    private final Views views;
+    private final CollectionWriter collectionWriter;
+    private final AtomicWrite atomicWrite;
+    private final FormatVersion format;
+    private final HybridClock clusterClock;
+    private final Clock clock;
     private final Operation duty;
     private final AtomicLong lastTick = new AtomicLong();
 
     /** @param duty what its commits are part of: killed when the member stops leading, as what was evaluated then is not true any more */
-    public MemberStore(Member member, Operation duty) {
-        this.member = member;
+    public MemberStore(
+            Views views,
+            CollectionWriter collectionWriter,
+            AtomicWrite atomicWrite,
+            FormatVersion format,
+            HybridClock clusterClock,
+            Clock clock,
+            Operation duty) {
+        this.views = views;
+        this.collectionWriter = collectionWriter;
+        this.atomicWrite = atomicWrite;
+        this.format = format;
+        this.clusterClock = clusterClock;
+        this.clock = clock;
         this.duty = duty;
     }
 
@@ -48,15 +69,14 @@ public final class MemberStore implements CatalogStore {
 
     private void capped(String name, long bytes) {
         Namespace namespace = namespace(name);
-        if (member.views().catalog().find(namespace).isPresent()) {
+        if (views.catalog().find(namespace).isPresent()) {
             return;
         }
         BsonDocument options = new BsonDocument("capped", BsonBoolean.TRUE).append("size", new BsonInt64(bytes));
-        boolean unused = member.collections()
-                .create(
-                        namespace,
-                        new CollectionWriter.Definition(Optional.empty(), options, List.of(), Optional.empty()),
-                        operation());
+        boolean unused = collectionWriter.create(
+                namespace,
+                new CollectionWriter.Definition(Optional.empty(), options, List.of(), Optional.empty()),
+                operation());
     }
 
     private static Namespace namespace(String collection) {
@@ -64,13 +84,13 @@ public final class MemberStore implements CatalogStore {
     }
 
     private Operation operation() {
-        return duty.task("catalog", Deadline.in(member.settings().clock(), COMMIT_MILLIS));
+        return duty.task("catalog", Deadline.in(clock, COMMIT_MILLIS));
     }
 
     @Override
     public List<RawDocument> raw(String collection, BsonDocument filter) {
         List<RawDocument> found = new ArrayList<>();
-        try (View view = member.view()) {
+        try (View view = views.open()) {
             Optional<CollectionEntry> entry = view.find(namespace(collection));
             if (entry.isEmpty()) {
                 return found;
@@ -91,7 +111,7 @@ public final class MemberStore implements CatalogStore {
 
     @Override
     public Optional<BsonDocument> get(String collection, BsonValue id) {
-        try (View view = member.view()) {
+        try (View view = views.open()) {
             return view.find(namespace(collection))
                     .flatMap(entry -> Lookup.byId(view, entry, KeyString.of(id)))
                     .map(found -> found.document().toBson());
@@ -107,7 +127,7 @@ public final class MemberStore implements CatalogStore {
                 case Change.Delete(var name, var ignored) -> collections.add(namespace(name));
             }
         }
-        member.transact(collections, List.of(), operation(), evaluation -> {
+        atomicWrite.run(collections, List.of(), operation(), evaluation -> {
             for (Change change : changes) {
                 switch (change) {
                     case Change.Put(var name, var document) -> evaluation.put(namespace(name), document);
@@ -121,31 +141,31 @@ public final class MemberStore implements CatalogStore {
 
     /** From now on every request this process sends says that the config servers are this far. */
     private void tell() {
-        member.clock().configHeard(member.clock().operationTime());
+        clusterClock.configHeard(clusterClock.operationTime());
     }
 
     @Override
     public void checkPresent() {
-        long known = member.clock().configTime().getValue();
-        if (Long.compareUnsigned(member.clock().operationTime().getValue(), known) < 0) {
+        long known = clusterClock.configTime().getValue();
+        if (Long.compareUnsigned(clusterClock.operationTime().getValue(), known) < 0) {
             throw NOT_WRITABLE_PRIMARY.because("This config server is no longer primary");
         }
     }
 
     @Override
     public void confirm() {
-        member.noop(operation());
+        atomicWrite.noop(operation());
         tell();
     }
 
     @Override
     public BsonTimestamp tick() {
-        long reading = member.clock().reading().getValue();
+        long reading = clusterClock.reading().getValue();
         return new BsonTimestamp(lastTick.updateAndGet(last -> Math.max(last + 1, reading)));
     }
 
     @Override
     public int formatVersion() {
-        return member.formatVersion();
+        return format.current();
     }
 }

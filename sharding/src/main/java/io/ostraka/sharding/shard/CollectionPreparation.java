@@ -18,10 +18,14 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.node.write.Terms;
 import io.ostraka.query.index.IndexDefinition;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +59,13 @@ public final class CollectionPreparation {
             ErrorCode.INDEX_BUILD_ABORTED,
             ErrorCode.INDEX_NOT_FOUND);
 
-    private final Member member;
+    private final Views views;
+    private final CollectionWriter collectionWriter;
+    private final IndexWriter indexWriter;
+    private final CollectionWriter unseenCollections;
+    private final AtomicWrite atomicWrite;
+    private final Terms terms;
+    private final Clock clock;
     private final AtomicLong requests = new AtomicLong();
     /**
      * The last request to block each collection, until it is released. One at a time prepares a collection: whoever asks again, or
@@ -63,8 +73,21 @@ public final class CollectionPreparation {
      */
     private final Map<Namespace, Long> latest = new ConcurrentHashMap<>();
 
-    public CollectionPreparation(Member member) {
-        this.member = member;
+    public CollectionPreparation(
+            Views views,
+            CollectionWriter collectionWriter,
+            IndexWriter indexWriter,
+            CollectionWriter unseenCollections,
+            AtomicWrite atomicWrite,
+            Terms terms,
+            Clock clock) {
+        this.views = views;
+        this.collectionWriter = collectionWriter;
+        this.indexWriter = indexWriter;
+        this.unseenCollections = unseenCollections;
+        this.atomicWrite = atomicWrite;
+        this.terms = terms;
+        this.clock = clock;
     }
 
     /**
@@ -119,7 +142,7 @@ public final class CollectionPreparation {
 
     private BsonDocument once(SupportingIndex index, boolean unsplittable, long request, Operation operation) {
         Namespace namespace = index.namespace();
-        Optional<CollectionEntry> existing = member.views().catalog().find(namespace);
+        Optional<CollectionEntry> existing = views.catalog().find(namespace);
         existing.ifPresent(entry -> {
             entry.checkIsCollection();
             if (entry.capped().isPresent() && !unsplittable) {
@@ -127,13 +150,13 @@ public final class CollectionPreparation {
             }
         });
         List<IndexDefinition> missing = index.missing(existing, existing.isEmpty() || isEmpty(namespace));
-        boolean ignored = member.collections().create(namespace, definition(existing, missing), operation);
+        boolean ignored = collectionWriter.create(namespace, definition(existing, missing), operation);
         if (existing.isPresent() && !missing.isEmpty()) {
-            member.indexes().create(namespace, missing, operation);
+            indexWriter.create(namespace, missing, operation);
         }
-        UUID uuid = member.views().catalog().get(namespace).uuid();
+        UUID uuid = views.catalog().get(namespace).uuid();
         block(index, uuid, request, operation);
-        CollectionEntry entry = member.views().catalog().get(namespace);
+        CollectionEntry entry = views.catalog().get(namespace);
         BsonArray indexes = new BsonArray();
         entry.indexes().stream()
                 .filter(each -> each.isReady() && !each.definition().isId())
@@ -149,10 +172,10 @@ public final class CollectionPreparation {
         if (index.key().defaults().isEmpty()) {
             return;
         }
-        CollectionEntry entry = member.views().catalog().get(index.namespace());
+        CollectionEntry entry = views.catalog().get(index.namespace());
         List<IndexDefinition> missing = index.missing(Optional.of(entry), false);
         if (!missing.isEmpty()) {
-            member.indexes().create(index.namespace(), missing, operation);
+            indexWriter.create(index.namespace(), missing, operation);
         }
     }
 
@@ -166,7 +189,7 @@ public final class CollectionPreparation {
     }
 
     boolean isEmpty(Namespace namespace) {
-        try (View view = member.view()) {
+        try (View view = views.open()) {
             return view.find(namespace)
                     .map(entry -> view.totals(entry).documents() == 0)
                     .orElse(true);
@@ -203,11 +226,10 @@ public final class CollectionPreparation {
         long millis = FIRST_DRAIN_MILLIS;
         while (true) {
             setBlocked(index, uuid, request, operation);
-            Operation draining = member.internal(
-                    "shardCollection", Deadline.in(member.settings().clock(), millis));
+            Operation draining = Operation.ofProcess("shardCollection", "admin", Deadline.in(clock, millis));
             try {
-                int ident = member.views().catalog().get(namespace).ident();
-                member.term().locks().drain(ident, all(index.key()), draining);
+                int ident = views.catalog().get(namespace).ident();
+                terms.current().locks().drain(ident, all(index.key()), draining);
                 return;
             } catch (CommandException e) {
                 lift(namespace, request, operation);
@@ -223,7 +245,7 @@ public final class CollectionPreparation {
 
     private void setBlocked(SupportingIndex index, UUID uuid, long request, Operation operation) {
         Namespace namespace = index.namespace();
-        member.transact(List.of(), List.of(namespace), operation, evaluation -> {
+        atomicWrite.run(List.of(), List.of(namespace), operation, evaluation -> {
             checkLatest(namespace, request);
             CollectionEntry entry = evaluation
                     .view()
@@ -250,7 +272,7 @@ public final class CollectionPreparation {
      */
     void participate(Namespace namespace, UUID uuid, ShardKey key, Operation operation) {
         long request = begin(namespace);
-        member.transact(List.of(), List.of(namespace), operation, evaluation -> {
+        atomicWrite.run(List.of(), List.of(namespace), operation, evaluation -> {
             checkLatest(namespace, request);
             boolean untracked = evaluation
                     .view()
@@ -266,7 +288,7 @@ public final class CollectionPreparation {
     }
 
     private void lift(Namespace namespace, long request, Operation operation) {
-        member.transact(List.of(), List.of(namespace), operation, evaluation -> {
+        atomicWrite.run(List.of(), List.of(namespace), operation, evaluation -> {
             checkLatest(namespace, request); // what is blocked now is blocked for another one
             if (evaluation.ownership(namespace).filter(Ownership::isPrepared).isPresent()) {
                 evaluation.setOwnership(namespace, Optional.empty());
@@ -286,7 +308,7 @@ public final class CollectionPreparation {
         CollectionWriter.Definition empty = new CollectionWriter.Definition(
                 Optional.of(uuid), new BsonDocument(), List.of(), Optional.of(reserved(key)));
         try {
-            boolean ignored = member.unseenCollections().create(namespace, empty, operation);
+            boolean ignored = unseenCollections.create(namespace, empty, operation);
         } catch (CommandException other) {
             throw GONE.contains(other.code())
                     ? NAMESPACE_EXISTS.because("target namespace exists: %s", namespace)
@@ -296,7 +318,7 @@ public final class CollectionPreparation {
 
     /** Gives a reserved name back. */
     void release(Namespace namespace, UUID uuid, Operation operation) {
-        boolean unused = member.unseenCollections().drop(namespace, uuid, operation);
+        boolean unused = unseenCollections.drop(namespace, uuid, operation);
         end(namespace);
     }
 }

@@ -4,7 +4,7 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.request.ShardWriteRequests.HasRunRequest;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.session.SessionWriter;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 
@@ -18,11 +18,11 @@ public final class HasRunCommand {
 
     private HasRunCommand() {}
 
-    public static Command<?> of(Member member) {
+    public static Command<?> of(SessionWriter sessions) {
         return CommandSpec.internal(HasRunRequest.NAME, CommandRequirements.Kind.WRITE, HasRunRequest::parse)
                 .handle((request, operation) -> new BsonDocument(
                         "ran",
-                        BsonBoolean.valueOf(member.sessions()
-                                .hasRun(request.lsid(), request.number(), request.statement(), operation))));
+                        BsonBoolean.valueOf(
+                                sessions.hasRun(request.lsid(), request.number(), request.statement(), operation))));
     }
 }

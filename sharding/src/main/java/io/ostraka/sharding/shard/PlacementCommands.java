@@ -13,8 +13,11 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.index.IndexWriter;
+import io.ostraka.node.transaction.Transactions;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.protocol.ChunkRequests.DataSizesRequest;
@@ -74,7 +77,12 @@ import org.bson.BsonString;
  */
 public final class PlacementCommands {
 
-    private final Member member;
+    private final Views views;
+    private final CollectionWriter collectionWriter;
+    private final CollectionWriter unseenCollections;
+    private final IndexWriter unseenIndexes;
+    private final AtomicWrite atomicWrite;
+    private final Transactions transactions;
     private final PlacementRefresher refresher;
     private final ShardGuard guard;
     private final Identities identities;
@@ -89,13 +97,23 @@ public final class PlacementCommands {
     }
 
     public PlacementCommands(
-            Member member,
+            Views views,
+            CollectionWriter collectionWriter,
+            CollectionWriter unseenCollections,
+            IndexWriter unseenIndexes,
+            AtomicWrite atomicWrite,
+            Transactions transactions,
             PlacementRefresher refresher,
             ShardGuard guard,
             Identities identities,
             RangeDeleter deleter,
             CollectionPreparation preparation) {
-        this.member = member;
+        this.views = views;
+        this.collectionWriter = collectionWriter;
+        this.unseenCollections = unseenCollections;
+        this.unseenIndexes = unseenIndexes;
+        this.atomicWrite = atomicWrite;
+        this.transactions = transactions;
         this.deleter = deleter;
         this.preparation = preparation;
         this.refresher = refresher;
@@ -174,7 +192,7 @@ public final class PlacementCommands {
             identities.put(identity, operation);
         }
         List<String> databases = new ArrayList<>();
-        for (String name : member.views().catalog().databases()) {
+        for (String name : views.catalog().databases()) {
             if (!List.of("admin", "config", "local").contains(name)) {
                 databases.add(name);
             }
@@ -190,8 +208,7 @@ public final class PlacementCommands {
                 request.has(ShardingOption.IMPLICITLY_CREATE_INDEX),
                 request.has(ShardingOption.ENFORCE_UNIQUENESS_CHECK));
         if (!request.has(ShardingOption.UNSPLITTABLE)) {
-            member.views()
-                    .catalog()
+            views.catalog()
                     .find(request.namespace())
                     .ifPresent(entry -> index.checkCollation(entry, request.has(ShardingOption.SIMPLE_COLLATION)));
         }
@@ -203,7 +220,7 @@ public final class PlacementCommands {
         SupportingIndex index = new SupportingIndex(
                 request.namespace(), request.key(), request.unique(), true, request.enforceUniquenessCheck());
         preparation.makeIndexOfDefaults(index, operation);
-        CollectionEntry entry = member.views().catalog().get(request.namespace());
+        CollectionEntry entry = views.catalog().get(request.namespace());
         if (!index.missing(Optional.of(entry), false).isEmpty()) {
             throw INVALID_OPTIONS.because("'%s' has no index for the shard key %s", request.namespace(), index.key());
         }
@@ -213,8 +230,7 @@ public final class PlacementCommands {
     private BsonDocument create(CreateCollectionRequest request, Operation operation) {
         List<IndexDefinition> indexes = request.indexDefinitions();
         // An empty collection of another life may be left from a change that was stopped.
-        Optional<UUID> other = member.views()
-                .catalog()
+        Optional<UUID> other = views.catalog()
                 .find(request.namespace())
                 .map(CollectionEntry::uuid)
                 .filter(uuid -> !uuid.equals(request.uuid()));
@@ -231,10 +247,10 @@ public final class PlacementCommands {
                 request.options(),
                 indexes,
                 request.key().map(CollectionPreparation::blocked));
-        boolean made = member.unseenCollections().createAlike(request.namespace(), definition, operation);
+        boolean made = unseenCollections.createAlike(request.namespace(), definition, operation);
         if (!made && !indexes.isEmpty()) {
             // Left from a time when all of it was given away: the collection may have got indexes since.
-            var ignored = member.unseenIndexes().create(request.namespace(), indexes, operation);
+            var ignored = unseenIndexes.create(request.namespace(), indexes, operation);
         }
         if (!made && request.key().isPresent()) {
             preparation.participate(
@@ -246,7 +262,7 @@ public final class PlacementCommands {
     private BsonDocument refresh(RefreshPlacementRequest request, Operation operation) {
         if (operation.options().comment().orElse(null) instanceof BsonDocument event) {
             // Logged before writes resume, so that the shardCollection event precedes theirs.
-            member.transact(List.of(), List.of(), operation, evaluation -> {
+            atomicWrite.run(List.of(), List.of(), operation, evaluation -> {
                 evaluation.noop(request.namespace(), event);
                 return null;
             });
@@ -261,8 +277,7 @@ public final class PlacementCommands {
     }
 
     private boolean isHere(Namespace namespace, UUID uuid) {
-        return member.views()
-                .catalog()
+        return views.catalog()
                 .find(namespace)
                 .map(entry -> entry.uuid().equals(uuid))
                 .orElse(false);
@@ -291,8 +306,7 @@ public final class PlacementCommands {
             boolean ignored =
                     writer(request.unseen()).drop(to, request.replaced().get(), operation);
         }
-        Optional<UUID> other = member.views()
-                .catalog()
+        Optional<UUID> other = views.catalog()
                 .find(to)
                 .map(CollectionEntry::uuid)
                 .filter(found ->
@@ -306,7 +320,7 @@ public final class PlacementCommands {
                 .isPresent();
         if (hasName && other.isPresent()) {
             // A target that was not sharded, on a shard that has nothing of the collection which takes its place.
-            boolean ignored = member.unseenCollections().drop(to, other.get(), operation);
+            boolean ignored = unseenCollections.drop(to, other.get(), operation);
         }
         // Only now, so that nobody who knows the old placement can make a collection of the name.
         request.reserved().ifPresent(uuid -> preparation.release(to, uuid, operation));
@@ -314,18 +328,18 @@ public final class PlacementCommands {
     }
 
     private CollectionWriter writer(boolean unseen) {
-        return unseen ? member.unseenCollections() : member.collections();
+        return unseen ? unseenCollections : collectionWriter;
     }
 
     private BsonDocument dropDatabase(DropDatabaseRequest request, Operation operation) {
         String database = request.database();
-        for (CollectionEntry entry : member.views().catalog().ofDatabase(database)) {
+        for (CollectionEntry entry : views.catalog().ofDatabase(database)) {
             refresher.forget(entry.namespace());
         }
         guard.forget(database);
         int ignored = writer(request.unseen()).dropDatabase(database, operation);
         if (!request.unseen()) {
-            member.collections().databaseDropped(database, operation);
+            collectionWriter.databaseDropped(database, operation);
         }
         return new BsonDocument();
     }
@@ -336,19 +350,19 @@ public final class PlacementCommands {
         } else {
             guard.forget(request.database());
         }
-        member.collections().awaitMade(request.database(), operation);
+        collectionWriter.awaitMade(request.database(), operation);
         return new BsonDocument();
     }
 
     /** For {@code $out}: where it is written, to be renamed when it is whole. */
     private BsonDocument createLike(CreateLikeRequest request, Operation operation) {
         guard.arrive(operation, request.like());
-        member.collections().createLike(request.namespace(), request.like(), operation);
+        collectionWriter.createLike(request.namespace(), request.like(), operation);
         return new BsonDocument();
     }
 
     private BsonDocument untracked(UntrackedRequest request, Operation operation) {
-        for (CollectionEntry entry : member.views().catalog().ofDatabase(request.database())) {
+        for (CollectionEntry entry : views.catalog().ofDatabase(request.database())) {
             if (entry.ownership().isPresent()
                     && !request.tracked().contains(entry.namespace().toString())) {
                 // It was tracked, and who should have told this shard that it is no more may be gone.
@@ -357,7 +371,7 @@ public final class PlacementCommands {
         }
         BsonArray collections = new BsonArray();
         BsonArray views = new BsonArray();
-        for (CollectionEntry entry : member.views().catalog().ofDatabase(request.database())) {
+        for (CollectionEntry entry : this.views.catalog().ofDatabase(request.database())) {
             BsonDocument row = new BsonDocument(
                             "ns", new BsonString(entry.namespace().toString()))
                     .append("uuid", new BsonBinary(entry.uuid()));
@@ -395,7 +409,7 @@ public final class PlacementCommands {
      * @return false if it is still here
      */
     private boolean dropUnused(Namespace namespace, UUID uuid, boolean prepared, Operation operation) {
-        return member.transact(List.of(namespace), List.of(), operation, evaluation -> {
+        return atomicWrite.run(List.of(namespace), List.of(), operation, evaluation -> {
             Optional<CollectionEntry> found = evaluation
                     .view()
                     .find(namespace)
@@ -417,13 +431,13 @@ public final class PlacementCommands {
 
     private BsonDocument cleanUp(CleanUpRequest request, Operation operation) {
         long ranges = deleter.finishAll();
-        try (View view = member.view()) {
+        try (View view = views.open()) {
             int reshardings = StoredRows.all(view, ReshardRows.DONORS).size()
                     + StoredRows.all(view, ReshardRows.RECIPIENTS).size();
             return new BsonDocument("pending", new BsonInt64(ranges))
                     .append(
                             "preparedTransactions",
-                            new BsonInt64(member.transactions()
+                            new BsonInt64(transactions
                                     .shown(view)
                                     .getNumber("currentPrepared")
                                     .longValue()))
@@ -432,7 +446,7 @@ public final class PlacementCommands {
     }
 
     private BsonDocument dropLeft(DropLeftRequest request, Operation operation) {
-        for (CollectionEntry entry : member.views().catalog().all()) {
+        for (CollectionEntry entry : views.catalog().all()) {
             if (!List.of("admin", "config", "local").contains(entry.namespace().database())) {
                 BsonDocument unused = dropEmptied(entry.namespace(), entry.uuid(), operation);
             }
@@ -443,7 +457,7 @@ public final class PlacementCommands {
     private BsonDocument sizes(DataSizesRequest request, Operation operation) {
         BsonDocument bytes = new BsonDocument();
         BsonArray withoutKeyIndex = new BsonArray();
-        try (View view = member.view()) {
+        try (View view = views.open()) {
             for (CollectionEntry entry : view.catalog().all()) {
                 if (entry.ownership().isPresent()) {
                     String name = entry.namespace().toString();

@@ -14,8 +14,8 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.state.MigrationDonorState;
@@ -49,7 +49,8 @@ public final class PlacementRefresher {
     /** Collections that can be learnt of at the same time, about. */
     private static final int LOCKS = 256;
 
-    private final Member member;
+    private final Views views;
+    private final AtomicWrite atomicWrite;
     private final ConfigLink config;
     private final Supplier<Optional<ShardIdentity>> identity;
     private final Clock clock;
@@ -62,14 +63,16 @@ public final class PlacementRefresher {
 
     /** @param orphanDelayMillis how long documents stay that a move left behind, for cursors that still read them */
     public PlacementRefresher(
-            Member member,
+            Views views,
+            AtomicWrite atomicWrite,
             ConfigLink config,
             Supplier<Optional<ShardIdentity>> identity,
             Clock clock,
             long orphanDelayMillis,
             RefreshCounters counters) {
+        this.views = views;
+        this.atomicWrite = atomicWrite;
         this.counters = counters;
-        this.member = member;
         this.config = config;
         this.identity = identity;
         this.clock = clock;
@@ -125,7 +128,7 @@ public final class PlacementRefresher {
             }
             KnownPlacement placement = KnownPlacement.of(namespace, reply, before);
             swap(placement, operation);
-            member.transact(MOVES, List.of(namespace), operation, evaluation -> {
+            atomicWrite.run(MOVES, List.of(namespace), operation, evaluation -> {
                 release.ifPresent(Runnable::run);
                 evaluation
                         .view()
@@ -148,7 +151,7 @@ public final class PlacementRefresher {
         RoutingTable table = placement.table().get();
         Optional<ReshardSwap> swap;
         boolean onlyGives;
-        try (View view = member.view()) {
+        try (View view = views.open()) {
             swap = ReshardSwap.of(view, table, identity.get().orElseThrow().shard());
             onlyGives = swap.map(found -> found.onlyGives(view)).orElse(false);
         }
@@ -157,7 +160,7 @@ public final class PlacementRefresher {
             // empty.
             known.put(table.namespace(), placement);
         }
-        swap.ifPresent(found -> member.transact(found.collections(), List.of(), operation, evaluation -> {
+        swap.ifPresent(found -> atomicWrite.run(found.collections(), List.of(), operation, evaluation -> {
             found.take(evaluation);
             return null;
         }));

@@ -9,8 +9,10 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.migration.MigrationWriter;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.loop.ClientLoad;
 import io.ostraka.sharding.loop.Loop;
 import io.ostraka.sharding.stats.ShardCount;
@@ -40,7 +42,9 @@ public final class RangeDeleter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RangeDeleter.class);
     private static final long CALL_MILLIS = 60_000;
 
-    private final Member member;
+    private final Views views;
+    private final MigrationWriter migrationWriter;
+    private final AtomicWrite atomicWrite;
     private final Clock clock;
     private final Limits limits;
     private final ShardCounters counters;
@@ -49,10 +53,19 @@ public final class RangeDeleter implements AutoCloseable {
     /** Held while one range is being cleaned. */
     private final ReentrantLock cleaning = new ReentrantLock();
 
-    public RangeDeleter(Member member, Clock clock, Limits limits, ShardCounters counters, ClientLoad load) {
+    public RangeDeleter(
+            Views views,
+            MigrationWriter migrationWriter,
+            AtomicWrite atomicWrite,
+            Clock clock,
+            Limits limits,
+            ShardCounters counters,
+            ClientLoad load) {
+        this.views = views;
+        this.migrationWriter = migrationWriter;
+        this.atomicWrite = atomicWrite;
         this.counters = counters;
         this.load = load;
-        this.member = member;
         this.clock = clock;
         loop = new Loop(clock);
         this.limits = limits;
@@ -76,20 +89,20 @@ public final class RangeDeleter implements AutoCloseable {
     }
 
     private List<BsonDocument> rows() {
-        try (View view = member.view()) {
+        try (View view = views.open()) {
             return StoredRows.all(view, MoveRows.RANGE_DELETIONS);
         }
     }
 
     private Operation operation() {
-        return member.internal("rangeDeletion", Deadline.in(clock, CALL_MILLIS));
+        return Operation.ofProcess("rangeDeletion", "admin", Deadline.in(clock, CALL_MILLIS));
     }
 
     /** Notes that what came for a plan is to be cleaned up at once. */
     public void schedule(UUID plan, Namespace namespace, UUID collection, KeyRange range) {
         BsonDocument row = MoveRows.of(plan, namespace, collection, range)
                 .append("notBefore", new BsonDateTime(clock.wallMillis()));
-        member.transact(List.of(MoveRows.RANGE_DELETIONS), List.of(), operation(), evaluation -> {
+        atomicWrite.run(List.of(MoveRows.RANGE_DELETIONS), List.of(), operation(), evaluation -> {
             evaluation.put(MoveRows.RANGE_DELETIONS, row);
             return null;
         });
@@ -116,7 +129,7 @@ public final class RangeDeleter implements AutoCloseable {
     /** Cleans up a collection now. @return its ranges that are still not clean */
     public long finish(Namespace namespace) {
         // By its identity: it may have had another name when the ranges were given away.
-        Optional<UUID> collection = member.views().catalog().find(namespace).map(CollectionEntry::uuid);
+        Optional<UUID> collection = views.catalog().find(namespace).map(CollectionEntry::uuid);
         Predicate<BsonDocument> meant = row -> collection.equals(Optional.of(MoveRows.uuid(row)));
         rows().stream().filter(meant).forEach(this::cleanNow);
         return rows().stream().filter(meant).count();
@@ -150,8 +163,8 @@ public final class RangeDeleter implements AutoCloseable {
                     return;
                 }
                 if (!batch.ids.isEmpty()) {
-                    int deleted = member.mover()
-                            .deleteUnowned(batch.collection.orElseThrow(), MoveRows.range(row), batch.ids, operation());
+                    int deleted = migrationWriter.deleteUnowned(
+                            batch.collection.orElseThrow(), MoveRows.range(row), batch.ids, operation());
                     skipped |= deleted < batch.ids.size();
                     counters.add(ShardCount.DOCUMENTS_DELETED, deleted);
                     counters.add(ShardCount.BYTES_DELETED, batch.bytes * deleted / batch.ids.size());
@@ -194,7 +207,7 @@ public final class RangeDeleter implements AutoCloseable {
 
     /** The next documents to delete, and where to go on; no place to go on from when the range is done. */
     private Batch batch(BsonDocument row, Optional<byte[]> after) {
-        try (View view = member.view()) {
+        try (View view = views.open()) {
             if (!isMeant(view, row)) {
                 return Batch.OVER;
             }
@@ -226,7 +239,7 @@ public final class RangeDeleter implements AutoCloseable {
     }
 
     private void forget(BsonDocument row) {
-        member.transact(List.of(MoveRows.RANGE_DELETIONS), List.of(), operation(), evaluation -> {
+        atomicWrite.run(List.of(MoveRows.RANGE_DELETIONS), List.of(), operation(), evaluation -> {
             boolean ignored = evaluation.delete(MoveRows.RANGE_DELETIONS, row.get("_id"));
             return null;
         });

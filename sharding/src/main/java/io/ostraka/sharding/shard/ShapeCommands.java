@@ -8,11 +8,13 @@ import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.command.index.IndexSpecs;
 import io.ostraka.node.index.IndexWriter;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.set.FormatVersion;
+import io.ostraka.node.view.Views;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.protocol.IndexRequests.BuildIndexesRequest;
 import io.ostraka.sharding.protocol.IndexRequests.DropShardIndexesRequest;
@@ -46,11 +48,17 @@ public final class ShapeCommands {
     /** How long an answer is kept waiting for the end of a build. */
     private static final long ANSWER_NANOS = 1_000_000_000L;
 
-    private final Member member;
+    private final Views views;
+    private final IndexWriter indexWriter;
+    private final FormatVersion format;
+    private final Clock clock;
     private final Map<BuildIndexesRequest, CompletableFuture<IndexWriter.Created>> builds = new ConcurrentHashMap<>();
 
-    public ShapeCommands(Member member) {
-        this.member = member;
+    public ShapeCommands(Views views, IndexWriter indexWriter, FormatVersion format, Clock clock) {
+        this.views = views;
+        this.indexWriter = indexWriter;
+        this.format = format;
+        this.clock = clock;
     }
 
     public List<Command<?>> all() {
@@ -68,8 +76,7 @@ public final class ShapeCommands {
     }
 
     private CollectionEntry entry(Namespace namespace, UUID uuid) {
-        return member.views()
-                .catalog()
+        return views.catalog()
                 .find(namespace)
                 .filter(found -> found.uuid().equals(uuid))
                 .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("'%s' does not exist on this shard", namespace));
@@ -113,17 +120,16 @@ public final class ShapeCommands {
     }
 
     private CompletableFuture<IndexWriter.Created> begin(BuildIndexesRequest request) {
-        Operation operation = member.internal(
-                "createIndexes", Deadline.never(member.settings().clock()));
+        Operation operation = Operation.ofProcess("createIndexes", "admin", Deadline.never(clock));
         CompletableFuture<IndexWriter.Created> end = new CompletableFuture<>();
         Thread unused = Thread.ofVirtual()
                 .name("build indexes of " + request.namespace())
                 .start(() -> {
                     try {
                         CollectionEntry entry = entry(request.namespace(), request.uuid());
-                        List<IndexDefinition> definitions =
-                                IndexSpecs.resolve(member, entry.namespace(), request.indexes());
-                        end.complete(member.indexes().create(request.namespace(), definitions, operation));
+                        List<IndexDefinition> definitions = IndexSpecs.resolve(
+                                views.catalog(), format.current(), entry.namespace(), request.indexes());
+                        end.complete(indexWriter.create(request.namespace(), definitions, operation));
                     } catch (RuntimeException failed) {
                         end.completeExceptionally(failed);
                     }
@@ -132,7 +138,7 @@ public final class ShapeCommands {
     }
 
     private BsonDocument dropIndexes(DropShardIndexesRequest request, Operation operation) {
-        int before = member.indexes().dropPresent(request.namespace(), request.uuid(), request.names(), operation);
+        int before = indexWriter.dropPresent(request.namespace(), request.uuid(), request.names(), operation);
         return new BsonDocument("nIndexesWas", new BsonInt32(before));
     }
 }

@@ -14,10 +14,10 @@ import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.member.Member;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.CatalogWatch;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.sharding.loop.ClientLoad;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.sharding.stats.ShardCounters;
@@ -40,7 +40,7 @@ import org.bson.BsonString;
 public final class ShardGuard implements PlacementGuard {
     /** What the guard works with, known only after the member is open. */
     public record Parts(
-            Member member,
+            Views views,
             PlacementRefresher refresher,
             ConfigLink config,
             Supplier<Optional<ShardIdentity>> identity,
@@ -197,7 +197,7 @@ public final class ShardGuard implements PlacementGuard {
 
     /** The copy has the options and indexes of when it was begun. */
     private void refuseWhileResharded(Namespace namespace) {
-        try (View view = parts().member().view()) {
+        try (View view = parts().views().open()) {
             boolean is = StoredRows.all(view, ReshardRows.DONORS).stream()
                     .anyMatch(row -> MoveRows.namespace(row).equals(namespace));
             if (is) {
@@ -240,10 +240,10 @@ public final class ShardGuard implements PlacementGuard {
 
     /** This shard's version, once no range of the collection is between two owners. */
     private PlacementVersion awaitDecided(Operation operation, Namespace namespace) {
-        CatalogWatch watch = parts().member().views().watch(operation, () -> waits(operation, namespace));
+        CatalogWatch watch = parts().views().watch(operation, () -> waits(operation, namespace));
         while (true) {
             watch.note();
-            Optional<CollectionEntry> entry = parts().member().views().catalog().find(namespace);
+            Optional<CollectionEntry> entry = parts().views().catalog().find(namespace);
             Optional<Ownership> ownership = entry.flatMap(CollectionEntry::ownership);
             if (ownership.isEmpty()) {
                 return entry.isPresent() ? PlacementVersion.UNTRACKED : elsewhere(namespace);

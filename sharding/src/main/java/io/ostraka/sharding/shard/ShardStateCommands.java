@@ -15,8 +15,9 @@ import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.consistency.LocalCollection;
 import io.ostraka.sharding.protocol.MembershipRequests.LocalCatalogRequest;
@@ -44,13 +45,16 @@ import org.bson.BsonTimestamp;
  */
 public final class ShardStateCommands {
 
-    private final Member member;
+    private final Views views;
+    private final ReplicaSet set;
     private final RangeDeleter deleter;
     private final Supplier<Optional<ShardIdentity>> identity;
 
     /** @param identity of this shard, once it has joined a cluster */
-    public ShardStateCommands(Member member, RangeDeleter deleter, Supplier<Optional<ShardIdentity>> identity) {
-        this.member = member;
+    public ShardStateCommands(
+            Views views, ReplicaSet set, RangeDeleter deleter, Supplier<Optional<ShardIdentity>> identity) {
+        this.views = views;
+        this.set = set;
         this.deleter = deleter;
         this.identity = identity;
     }
@@ -66,7 +70,7 @@ public final class ShardStateCommands {
 
     private BsonDocument local(String database) {
         BsonArray collections = new BsonArray();
-        try (View view = member.view()) {
+        try (View view = views.open()) {
             Set<UUID> cleaning = StoredRows.all(view, MoveRows.RANGE_DELETIONS).stream()
                     .map(MoveRows::uuid)
                     .collect(Collectors.toSet());
@@ -123,7 +127,7 @@ public final class ShardStateCommands {
             return reply;
         }
         BsonDocument versions = new BsonDocument();
-        try (View view = member.view()) {
+        try (View view = views.open()) {
             for (CollectionEntry entry : view.catalog().all()) {
                 entry.ownership()
                         .filter(owned -> !owned.isPrepared())
@@ -132,7 +136,7 @@ public final class ShardStateCommands {
         }
         return reply.append("configServer", new BsonString(mine.get().configConnectionString()))
                 .append("shardName", new BsonString(mine.get().shard().name()))
-                .append("shardHost", new BsonString(member.set().connectionString()))
+                .append("shardHost", new BsonString(set.connectionString()))
                 .append("clusterId", new BsonObjectId(mine.get().clusterId()))
                 .append("versions", versions);
     }

@@ -11,8 +11,8 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.sharding.protocol.ChunkRequests.ChunkSizesRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.SplitPointsRequest;
 import io.ostraka.sharding.protocol.Replies.SplitPointsReply;
@@ -36,13 +36,13 @@ public final class SplitCommand {
     private SplitCommand() {}
 
     /** {@code { _shardsvrChunkSizes: ns, ranges: [{min, max} ...] }  →  { bytes: [n ...] }}, counted by the key's index. */
-    public static Command<?> sizes(Member member) {
+    public static Command<?> sizes(Views views) {
         return CommandSpec.internal(ChunkSizesRequest.NAME, CommandRequirements.Kind.READ, ChunkSizesRequest::parse)
                 .handle((request, operation) -> {
                     BsonArray bytes = new BsonArray();
-                    try (View view = member.view()) {
+                    try (View view = views.open()) {
                         CollectionEntry entry = view.catalog().get(request.namespace());
-                        ShardKey key = key(member, request.namespace());
+                        ShardKey key = key(views, request.namespace());
                         for (BsonDocument range : request.ranges()) {
                             KeyRange keys = new KeyRange(
                                     key.encodeBound(range.getDocument("min")),
@@ -55,9 +55,8 @@ public final class SplitCommand {
                 });
     }
 
-    private static ShardKey key(Member member, Namespace namespace) {
-        return member.views()
-                .catalog()
+    private static ShardKey key(Views views, Namespace namespace) {
+        return views.catalog()
                 .find(namespace)
                 .flatMap(CollectionEntry::ownership)
                 .map(Ownership::key)
@@ -65,14 +64,14 @@ public final class SplitCommand {
                         "'%s' is not sharded according to this shard's metadata", namespace));
     }
 
-    public static Command<?> of(Splitter splitter, Member member) {
+    public static Command<?> of(Splitter splitter, Views views) {
         return CommandSpec.internal(SplitPointsRequest.NAME, CommandRequirements.Kind.READ, SplitPointsRequest::parse)
                 .handle((request, operation) -> {
-                    ShardKey key = key(member, request.namespace());
+                    ShardKey key = key(views, request.namespace());
                     KeyRange range = new KeyRange(key.encodeBound(request.min()), key.encodeBound(request.max()));
                     List<BsonDocument> points = new ArrayList<>();
                     if (request.bytes() > 0) {
-                        try (View view = member.view()) {
+                        try (View view = views.open()) {
                             CollectionEntry entry = view.catalog().get(request.namespace());
                             points.addAll(part(view, entry, key, range, request, operation));
                         }

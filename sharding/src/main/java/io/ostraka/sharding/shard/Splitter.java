@@ -13,8 +13,8 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Bell;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.sharding.protocol.ChunkRequests.CommitSplitRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.MarkJumboRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.MoveTopChunkRequest;
@@ -87,7 +87,7 @@ public final class Splitter implements AutoCloseable {
         }
     }
 
-    private final Member member;
+    private final Views views;
     private final PlacementRefresher refresher;
     private final ConfigLink config;
     private final Supplier<Optional<ShardIdentity>> identity;
@@ -108,13 +108,13 @@ public final class Splitter implements AutoCloseable {
     private volatile boolean closed;
 
     public Splitter(
-            Member member,
+            Views views,
             PlacementRefresher refresher,
             ConfigLink config,
             Supplier<Optional<ShardIdentity>> identity,
             Clock clock,
             Limits limits) {
-        this.member = member;
+        this.views = views;
         this.refresher = refresher;
         this.config = config;
         this.identity = identity;
@@ -229,7 +229,7 @@ public final class Splitter implements AutoCloseable {
         if (shard.isEmpty()) {
             return;
         }
-        for (CollectionEntry entry : member.views().catalog().all()) {
+        for (CollectionEntry entry : views.catalog().all()) {
             if (entry.ownership().isEmpty()) {
                 continue;
             }
@@ -250,12 +250,12 @@ public final class Splitter implements AutoCloseable {
     }
 
     private Operation operation() {
-        return member.internal("autoSplit", Deadline.in(clock, CALL_MILLIS));
+        return Operation.ofProcess("autoSplit", "admin", Deadline.in(clock, CALL_MILLIS));
     }
 
     /** As long as it takes: a collection may have been large before it was sharded. Closing interrupts it. */
     private Operation walking() {
-        return member.internal("autoSplit", Deadline.never(clock));
+        return Operation.ofProcess("autoSplit", "admin", Deadline.never(clock));
     }
 
     private void look(ChunkId id) {
@@ -285,7 +285,7 @@ public final class Splitter implements AutoCloseable {
     /** @return how many bytes the chunk holds, or held */
     private long split(RoutingTable table, Chunk chunk, long chunkBytes, boolean rising) {
         SplitPoints found;
-        try (View view = member.view()) {
+        try (View view = views.open()) {
             Optional<CollectionEntry> entry = view.find(table.namespace());
             if (entry.isEmpty()) {
                 return 0;
@@ -338,7 +338,7 @@ public final class Splitter implements AutoCloseable {
     }
 
     private void jumbo(RoutingTable table, Chunk chunk) {
-        try (View view = member.view()) {
+        try (View view = views.open()) {
             Optional<CollectionEntry> entry = view.find(table.namespace());
             Optional<BsonDocument> inside = entry.flatMap(
                     found -> SplitPoints.every(view, found, table.key(), chunk.range(), Long.MAX_VALUE, walking())
@@ -364,7 +364,7 @@ public final class Splitter implements AutoCloseable {
 
     /** The range of a chunk as users name it, and where it can be split: {@code _shardsvrSplitPoints}. */
     Optional<BsonDocument> median(Namespace namespace, ShardKey key, KeyRange range, Operation operation) {
-        try (View view = member.view()) {
+        try (View view = views.open()) {
             return view.find(namespace).flatMap(entry -> SplitPoints.median(view, entry, key, range, operation));
         }
     }

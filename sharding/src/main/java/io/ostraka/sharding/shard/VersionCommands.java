@@ -15,7 +15,7 @@ import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.view.Views;
 import io.ostraka.sharding.protocol.IndexRequests.HashVersionRequest;
 import java.util.List;
 import java.util.Optional;
@@ -46,15 +46,15 @@ public final class VersionCommands {
     /** Chunks shown at the most: they must fit one reply. */
     private static final int CHUNKS_SHOWN = 10_000;
 
-    private final Member member;
+    private final Views views;
     private final ConfigLink config;
     private final ShardGuard guard;
     private final Supplier<Optional<ShardIdentity>> identity;
 
     /** @param identity of this shard, once it has joined a cluster */
     public VersionCommands(
-            Member member, ConfigLink config, ShardGuard guard, Supplier<Optional<ShardIdentity>> identity) {
-        this.member = member;
+            Views views, ConfigLink config, ShardGuard guard, Supplier<Optional<ShardIdentity>> identity) {
+        this.views = views;
         this.config = config;
         this.guard = guard;
         this.identity = identity;
@@ -70,7 +70,7 @@ public final class VersionCommands {
     }
 
     private Optional<CollectionEntry> collection(Fields fields) {
-        return member.views().catalog().find(Namespace.parse(fields.ownString()));
+        return views.catalog().find(Namespace.parse(fields.ownString()));
     }
 
     private BsonDocument ofCollection(Fields fields, Operation operation) {
@@ -171,8 +171,7 @@ public final class VersionCommands {
     }
 
     private BsonDocument hashVersion(HashVersionRequest request, Operation operation) {
-        return member.views()
-                .catalog()
+        return views.catalog()
                 .find(request.namespace())
                 .flatMap(CollectionEntry::hashVersion)
                 .map(version -> version.write(new BsonDocument("inUse", BsonBoolean.TRUE)))

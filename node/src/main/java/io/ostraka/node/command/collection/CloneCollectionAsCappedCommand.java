@@ -12,11 +12,11 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.crud.Inserter;
-import io.ostraka.node.member.Member;
 import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.write.InsertOutcome;
 import io.ostraka.query.execute.Source;
@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import org.bson.BsonDocument;
 
 /**
@@ -40,13 +41,21 @@ public final class CloneCollectionAsCappedCommand extends DeclaredCommand<Capped
 
     private static final long BATCH_BYTES = 4 << 20;
 
-    private final Member member;
+    private final CollectionWriter collectionWriter;
+    private final Function<Bypass, Inserter> inserters;
+    private final Clock clock;
     private final SnapshotOpener reading;
 
-    public CloneCollectionAsCappedCommand(Member member) {
+    public CloneCollectionAsCappedCommand(
+            SnapshotOpener reading,
+            CollectionWriter collectionWriter,
+            Function<Bypass, Inserter> inserters,
+            Clock clock) {
         super(CatalogSpecs.CLONE_COLLECTION_AS_CAPPED);
-        this.member = member;
-        reading = new SnapshotOpener(member);
+        this.reading = reading;
+        this.collectionWriter = collectionWriter;
+        this.inserters = inserters;
+        this.clock = clock;
     }
 
     @Override
@@ -73,11 +82,8 @@ public final class CloneCollectionAsCappedCommand extends DeclaredCommand<Capped
 
     private void create(CollectionEntry source, Namespace to, long size, Operation operation) {
         BsonDocument options = CappedBounds.capped(source.options(), size);
-        boolean made = member.collections()
-                .create(
-                        to,
-                        new CollectionWriter.Definition(Optional.empty(), options, List.of(), Optional.empty()),
-                        operation);
+        boolean made = collectionWriter.create(
+                to, new CollectionWriter.Definition(Optional.empty(), options, List.of(), Optional.empty()), operation);
         if (!made) {
             throw NAMESPACE_EXISTS.because(
                     "cloneCollectionAsCapped failed - destination collection %s already exists", to);
@@ -86,7 +92,7 @@ public final class CloneCollectionAsCappedCommand extends DeclaredCommand<Capped
 
     private void copy(
             SnapshotOpener.Opened opened, CollectionEntry source, Namespace to, long size, Operation operation) {
-        Inserter inserter = member.inserter(new Bypass(true, true));
+        Inserter inserter = inserters.apply(new Bypass(true, true));
         long excess = opened.view().totals(source).bytes() - size;
         try (Source.Walk<Source.Stored> records = new CollectionSource(opened.view(), source).records(false)) {
             List<RawDocument> batch = new ArrayList<>();
@@ -118,9 +124,9 @@ public final class CloneCollectionAsCappedCommand extends DeclaredCommand<Capped
 
     /** Uses a new operation, because the original may have been killed. */
     private void drop(Namespace to, RuntimeException because) {
-        Deadline soon = Deadline.in(member.settings().clock(), OutCollection.CLEAN_UP_MILLIS);
+        Deadline soon = Deadline.in(clock, OutCollection.CLEAN_UP_MILLIS);
         try {
-            boolean unused = member.collections().drop(to, member.internal("drop", soon));
+            boolean unused = collectionWriter.drop(to, Operation.ofProcess("drop", "admin", soon));
         } catch (CommandException e) {
             because.addSuppressed(e);
         }

@@ -19,7 +19,8 @@ import io.ostraka.node.catalog.ListedOptions;
 import io.ostraka.node.catalog.ResolvedView;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.placement.PlacementGuard;
+import io.ostraka.node.view.Views;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
 import java.util.List;
@@ -44,17 +45,24 @@ import org.bson.BsonInt64;
  * prevents new duplicates.
  */
 public final class CollModCommand extends DeclaredCommand<CollModRequest> {
-    private final Member member;
+    private final SnapshotOpener reading;
+    private final Views views;
+    private final PlacementGuard guard;
+    private final CollectionWriter collectionWriter;
 
-    public CollModCommand(Member member) {
+    public CollModCommand(
+            SnapshotOpener reading, Views views, PlacementGuard guard, CollectionWriter collectionWriter) {
         super(CatalogSpecs.COLL_MOD);
-        this.member = member;
+        this.reading = reading;
+        this.views = views;
+        this.guard = guard;
+        this.collectionWriter = collectionWriter;
     }
 
     @Override
     public RawDocument run(CollModRequest request, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
-        member.settings().guard().arrive(operation, namespace);
+        guard.arrive(operation, namespace);
         if (request.index().filter(CollModRequest.Index::unique).isPresent()) {
             checkConvertible(namespace, request.index().get(), operation);
             if (request.dryRun()) {
@@ -69,14 +77,14 @@ public final class CollModCommand extends DeclaredCommand<CollModRequest> {
                                 definition -> changed(definition, change),
                                 definition -> options(definition, change))));
         Optional<CollectionWriter.ModifiedIndex> modified =
-                member.collections().modify(namespace, modification, command(operation), operation);
+                collectionWriter.modify(namespace, modification, command(operation), operation);
         RawBuilder reply = new RawBuilder();
         modified.ifPresent(index -> show(reply, request.index().orElseThrow(), index));
         return reply.build();
     }
 
     private void checkConvertible(Namespace namespace, CollModRequest.Index wanted, Operation operation) {
-        try (SnapshotOpener.Opened opened = new SnapshotOpener(member).open(operation, namespace)) {
+        try (SnapshotOpener.Opened opened = reading.open(operation, namespace)) {
             CollectionEntry entry = opened.view().catalog().get(namespace);
             IndexEntry index = find(entry, wanted);
             if (index.isUnique()) {
@@ -139,7 +147,7 @@ public final class CollModCommand extends DeclaredCommand<CollModRequest> {
                         .toList());
         BsonDocument options =
                 CollectionOptions.view(entry.options(), entry.namespace(), source, Optional.of(pipeline));
-        ResolvedView.check(member.views().catalog(), entry.namespace(), options);
+        ResolvedView.check(views.catalog(), entry.namespace(), options);
         return options;
     }
 

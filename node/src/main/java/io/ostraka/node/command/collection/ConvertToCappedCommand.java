@@ -6,7 +6,8 @@ import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.placement.PlacementGuard;
 import java.util.OptionalLong;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -18,11 +19,13 @@ import org.bson.BsonString;
  * <pre>{ convertToCapped: name, size: bytes }  →  { }</pre>
  */
 public final class ConvertToCappedCommand extends DeclaredCommand<CappedRequest> {
-    private final Member member;
+    private final PlacementGuard guard;
+    private final CollectionWriter collectionWriter;
 
-    public ConvertToCappedCommand(Member member) {
+    public ConvertToCappedCommand(PlacementGuard guard, CollectionWriter collectionWriter) {
         super(CatalogSpecs.CONVERT_TO_CAPPED);
-        this.member = member;
+        this.guard = guard;
+        this.collectionWriter = collectionWriter;
     }
 
     @Override
@@ -30,12 +33,11 @@ public final class ConvertToCappedCommand extends DeclaredCommand<CappedRequest>
         operation.refuseInTransaction(name());
         CappedBounds.checkSize("size", OptionalLong.of(request.size()));
         Namespace namespace = new Namespace(request.database(), request.collection());
-        member.settings().guard().arrive(operation, namespace);
+        guard.arrive(operation, namespace);
         BsonDocument command = new BsonDocument("convertToCapped", new BsonString(namespace.collection()))
                 .append("size", new BsonInt64(request.size()));
-        member.collections()
-                .convertToCapped(
-                        namespace, entry -> CappedBounds.capped(entry.options(), request.size()), command, operation);
+        collectionWriter.convertToCapped(
+                namespace, entry -> CappedBounds.capped(entry.options(), request.size()), command, operation);
         return RawDocument.EMPTY;
     }
 }

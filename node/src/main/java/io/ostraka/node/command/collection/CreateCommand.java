@@ -13,8 +13,11 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.ResolvedView;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.local.Profiles;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.transaction.TransactionWriter;
+import io.ostraka.node.transaction.Transactions;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.WriteParts;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -37,11 +40,27 @@ public final class CreateCommand extends DeclaredCommand<CreateRequest> {
 
     private static final Set<String> OF_VIEWS = Set.of("viewOn", "pipeline", "collation");
 
-    private final Member member;
+    private final Views views;
+    private final PlacementGuard guard;
+    private final CollectionWriter collectionWriter;
+    private final Profiles profiles;
+    private final Transactions transactions;
+    private final WriteParts writeParts;
 
-    public CreateCommand(Member member) {
+    public CreateCommand(
+            Views views,
+            PlacementGuard guard,
+            CollectionWriter collectionWriter,
+            Profiles profiles,
+            Transactions transactions,
+            WriteParts writeParts) {
         super(CatalogSpecs.CREATE);
-        this.member = member;
+        this.views = views;
+        this.guard = guard;
+        this.collectionWriter = collectionWriter;
+        this.profiles = profiles;
+        this.transactions = transactions;
+        this.writeParts = writeParts;
     }
 
     @Override
@@ -52,23 +71,23 @@ public final class CreateCommand extends DeclaredCommand<CreateRequest> {
     /** Creates the collection, with the given UUID when a dump preserves it. */
     public RawDocument run(CreateRequest request, Optional<UUID> uuid, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
-        member.settings().guard().arrive(operation, namespace);
+        guard.arrive(operation, namespace);
         checkName(namespace);
         BsonDocument options = options(request);
         if (Profiles.isOne(namespace)) {
-            member.profiles().create(namespace, options);
+            profiles.create(namespace, options);
             return RawDocument.EMPTY;
         }
         if (request.viewOn().isPresent()) {
-            ResolvedView.check(member.views().catalog(), namespace, options);
+            ResolvedView.check(views.catalog(), namespace, options);
         }
         CollectionWriter.Definition definition = new CollectionWriter.Definition(
                 uuid, options, CollectionTypeOptions.indexes(options), Optional.empty());
-        boolean unused = member.transactions()
+        boolean unused = transactions
                 .of(operation)
                 .map(transaction ->
-                        new TransactionWriter(member.parts(), transaction, operation).create(namespace, definition))
-                .orElseGet(() -> member.collections().create(namespace, definition, operation));
+                        new TransactionWriter(writeParts, transaction, operation).create(namespace, definition))
+                .orElseGet(() -> collectionWriter.create(namespace, definition, operation));
         return RawDocument.EMPTY;
     }
 

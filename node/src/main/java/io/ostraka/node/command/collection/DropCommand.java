@@ -8,8 +8,10 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.local.Profiles;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.placement.PlacementGuard;
+import io.ostraka.node.view.Views;
 import java.util.Optional;
 
 /**
@@ -20,18 +22,24 @@ import java.util.Optional;
  * A missing collection is not an error.
  */
 public final class DropCommand extends DeclaredCommand<Namespace> {
-    private final Member member;
+    private final Views views;
+    private final PlacementGuard guard;
+    private final CollectionWriter collectionWriter;
+    private final Profiles profiles;
 
-    public DropCommand(Member member) {
+    public DropCommand(Views views, PlacementGuard guard, CollectionWriter collectionWriter, Profiles profiles) {
         super(CatalogSpecs.DROP);
-        this.member = member;
+        this.views = views;
+        this.guard = guard;
+        this.collectionWriter = collectionWriter;
+        this.profiles = profiles;
     }
 
     @Override
     public RawDocument run(Namespace namespace, Operation operation) {
-        member.settings().guard().arrive(operation, namespace);
+        guard.arrive(operation, namespace);
         if (Profiles.isOne(namespace)) {
-            boolean there = member.profiles().drop(namespace);
+            boolean there = profiles.drop(namespace);
             return there
                     ? new RawBuilder()
                             .put("nIndexesWas", 0)
@@ -39,10 +47,10 @@ public final class DropCommand extends DeclaredCommand<Namespace> {
                             .build()
                     : RawDocument.EMPTY;
         }
-        Optional<CollectionEntry> entry = member.views().catalog().find(namespace);
+        Optional<CollectionEntry> entry = views.catalog().find(namespace);
         RawBuilder reply = new RawBuilder();
         if ((entry.isPresent() || CollectionUuid.of(operation).isPresent())
-                && member.collections().drop(namespace, operation)
+                && collectionWriter.drop(namespace, operation)
                 && entry.isPresent()) {
             reply.put("nIndexesWas", entry.get().indexes().size()).put("ns", namespace.toString());
         }

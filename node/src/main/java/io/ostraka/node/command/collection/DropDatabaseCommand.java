@@ -8,7 +8,8 @@ import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.local.Profiles;
 
 /**
  * Implements {@code dropDatabase}.
@@ -18,11 +19,13 @@ import io.ostraka.node.member.Member;
  * A missing database is not an error.
  */
 public final class DropDatabaseCommand extends DeclaredCommand<String> {
-    private final Member member;
+    private final CollectionWriter collectionWriter;
+    private final Profiles profiles;
 
-    public DropDatabaseCommand(Member member) {
+    public DropDatabaseCommand(CollectionWriter collectionWriter, Profiles profiles) {
         super(CatalogSpecs.DROP_DATABASE.withParser(DropDatabaseCommand::parseRequest));
-        this.member = member;
+        this.collectionWriter = collectionWriter;
+        this.profiles = profiles;
     }
 
     private static String parseRequest(Fields fields) {
@@ -36,9 +39,9 @@ public final class DropDatabaseCommand extends DeclaredCommand<String> {
     @Override
     public RawDocument run(String database, Operation operation) {
         RawBuilder reply = new RawBuilder();
-        member.profiles().databaseDropped(database);
-        if (member.collections().dropDatabase(database, operation) > 0) {
-            member.collections().databaseDropped(database, operation);
+        profiles.databaseDropped(database);
+        if (collectionWriter.dropDatabase(database, operation) > 0) {
+            collectionWriter.databaseDropped(database, operation);
             reply.put("dropped", database);
         }
         return reply.build();

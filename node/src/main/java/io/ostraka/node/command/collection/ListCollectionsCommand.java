@@ -12,9 +12,9 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.ListedOptions;
 import io.ostraka.node.command.support.FirstBatch;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.member.Member;
 import io.ostraka.node.view.ShownCollection;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
@@ -30,14 +30,14 @@ import java.util.List;
  * </pre>
  */
 public final class ListCollectionsCommand extends DeclaredCommand<ListCollectionsRequest> {
-    private final Member member;
+    private final Views views;
     private final SnapshotOpener reading;
     private final CursorRegistry cursors;
 
-    public ListCollectionsCommand(Member member, CursorRegistry cursors) {
+    public ListCollectionsCommand(SnapshotOpener reading, Views views, CursorRegistry cursors) {
         super(CatalogSpecs.LIST_COLLECTIONS);
-        this.member = member;
-        reading = new SnapshotOpener(member);
+        this.reading = reading;
+        this.views = views;
         this.cursors = cursors;
     }
 
@@ -45,9 +45,9 @@ public final class ListCollectionsCommand extends DeclaredCommand<ListCollection
     public RawDocument run(ListCollectionsRequest request, Operation operation) {
         DocumentTest wanted = FilterCompiler.compile(FilterParser.parse(request.filter()), reading.context(operation));
         List<RawDocument> shown;
-        try (View view = member.view()) {
+        try (View view = views.open()) {
             List<CollectionEntry> all = new ArrayList<>(view.catalog().ofDatabase(request.database()));
-            member.views().shown().values().stream()
+            views.shown().values().stream()
                     .map(ShownCollection::entry)
                     .filter(entry -> entry.namespace().database().equals(request.database()))
                     .forEach(all::add);

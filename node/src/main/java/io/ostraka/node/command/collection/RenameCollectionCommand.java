@@ -6,7 +6,8 @@ import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.placement.PlacementGuard;
 
 /**
  * Implements {@code renameCollection}, also across databases.
@@ -14,19 +15,21 @@ import io.ostraka.node.member.Member;
  * <pre>{ renameCollection: from, to: to, dropTarget? }  →  { }</pre>
  */
 public final class RenameCollectionCommand extends DeclaredCommand<RenameRequest> {
-    private final Member member;
+    private final PlacementGuard guard;
+    private final CollectionWriter collectionWriter;
 
-    public RenameCollectionCommand(Member member) {
+    public RenameCollectionCommand(PlacementGuard guard, CollectionWriter collectionWriter) {
         super(CatalogSpecs.RENAME_COLLECTION);
-        this.member = member;
+        this.guard = guard;
+        this.collectionWriter = collectionWriter;
     }
 
     @Override
     public RawDocument run(RenameRequest request, Operation operation) {
         Namespace from = Namespace.parse(request.from());
         Namespace to = Namespace.parse(request.to());
-        member.settings().guard().arrive(operation, from);
-        member.collections().rename(from, to, request.dropTarget(), operation);
+        guard.arrive(operation, from);
+        collectionWriter.rename(from, to, request.dropTarget(), operation);
         return RawDocument.EMPTY;
     }
 }

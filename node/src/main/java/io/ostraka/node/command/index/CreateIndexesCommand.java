@@ -8,8 +8,12 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.index.IndexWriter;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.placement.PlacementGuard;
+import io.ostraka.node.set.FormatVersion;
 import io.ostraka.node.transaction.TransactionWriter;
+import io.ostraka.node.transaction.Transactions;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.index.IndexDefinition;
 import java.util.List;
 
@@ -22,26 +26,42 @@ import java.util.List;
  * </pre>
  */
 public final class CreateIndexesCommand extends DeclaredCommand<CreateIndexesRequest> {
-    private final Member member;
+    private final Views views;
+    private final PlacementGuard guard;
+    private final IndexWriter indexWriter;
+    private final Transactions transactions;
+    private final FormatVersion format;
+    private final WriteParts writeParts;
 
-    public CreateIndexesCommand(Member member) {
+    public CreateIndexesCommand(
+            Views views,
+            PlacementGuard guard,
+            IndexWriter indexWriter,
+            Transactions transactions,
+            FormatVersion format,
+            WriteParts writeParts) {
         super(CatalogSpecs.CREATE_INDEXES);
-        this.member = member;
+        this.views = views;
+        this.guard = guard;
+        this.indexWriter = indexWriter;
+        this.transactions = transactions;
+        this.format = format;
+        this.writeParts = writeParts;
     }
 
     @Override
     public RawDocument run(CreateIndexesRequest request, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
-        member.settings().guard().arrive(operation, namespace);
+        guard.arrive(operation, namespace);
         List<RawDocument> specs = request.indexes().stream()
                 .map(spec -> request.ignoresUnknown() ? IndexDefinition.known(spec) : spec)
                 .toList();
-        List<IndexDefinition> definitions = IndexSpecs.resolve(member, namespace, specs);
-        IndexWriter.Created created = member.transactions()
+        List<IndexDefinition> definitions = IndexSpecs.resolve(views.catalog(), format.current(), namespace, specs);
+        IndexWriter.Created created = transactions
                 .of(operation)
-                .map(transaction -> new TransactionWriter(member.parts(), transaction, operation)
-                        .createIndexes(namespace, definitions))
-                .orElseGet(() -> member.indexes().create(namespace, definitions, operation));
+                .map(transaction ->
+                        new TransactionWriter(writeParts, transaction, operation).createIndexes(namespace, definitions))
+                .orElseGet(() -> indexWriter.create(namespace, definitions, operation));
         RawBuilder reply =
                 new RawBuilder().put("numIndexesBefore", created.before()).put("numIndexesAfter", created.after());
         if (created.createdCollection() || created.before() != created.after()) {

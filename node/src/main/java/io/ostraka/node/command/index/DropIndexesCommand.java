@@ -12,7 +12,9 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.index.IndexWriter;
+import io.ostraka.node.placement.PlacementGuard;
+import io.ostraka.node.view.Views;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
 import java.util.List;
@@ -23,28 +25,32 @@ import java.util.List;
  * <pre>{ dropIndexes: name, index: "*" | name | [ name, … ] | key }  →  { nIndexesWas }</pre>
  */
 public final class DropIndexesCommand extends DeclaredCommand<DropIndexesRequest> {
-    private final Member member;
+    private final Views views;
+    private final PlacementGuard guard;
+    private final IndexWriter indexWriter;
 
-    public DropIndexesCommand(Member member) {
+    public DropIndexesCommand(Views views, PlacementGuard guard, IndexWriter indexWriter) {
         super(CatalogSpecs.DROP_INDEXES);
-        this.member = member;
+        this.views = views;
+        this.guard = guard;
+        this.indexWriter = indexWriter;
     }
 
     @Override
     public RawDocument run(DropIndexesRequest request, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
-        member.settings().guard().arrive(operation, namespace);
+        guard.arrive(operation, namespace);
         int before = switch (request.which()) {
-            case DropIndexesRequest.Which.All _ -> member.indexes().dropAll(namespace, operation);
-            case DropIndexesRequest.Which.Named(var names) -> member.indexes().drop(namespace, names, operation);
+            case DropIndexesRequest.Which.All _ -> indexWriter.dropAll(namespace, operation);
+            case DropIndexesRequest.Which.Named(var names) -> indexWriter.drop(namespace, names, operation);
             case DropIndexesRequest.Which.ByKey(var pattern) ->
-                member.indexes().drop(namespace, List.of(named(namespace, pattern)), operation);
+                indexWriter.drop(namespace, List.of(named(namespace, pattern)), operation);
         };
         return new RawBuilder().put("nIndexesWas", before).build();
     }
 
     private String named(Namespace namespace, RawDocument pattern) {
-        CollectionEntry entry = member.views().catalog().get(namespace);
+        CollectionEntry entry = views.catalog().get(namespace);
         List<IndexField> fields = IndexDefinition.fields(pattern);
         entry.checkIsCollection();
         List<String> names = entry.indexes().stream()

@@ -3,8 +3,8 @@ package io.ostraka.node.command.index;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.member.Member;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
@@ -19,8 +19,9 @@ public final class IndexSpecs {
     private IndexSpecs() {}
 
     /** Applies the collection's default collation and rejects indexes that the collection cannot have. */
-    public static List<IndexDefinition> resolve(Member member, Namespace namespace, List<RawDocument> specs) {
-        Optional<CollectionEntry> collection = member.views().catalog().find(namespace);
+    public static List<IndexDefinition> resolve(
+            Catalog catalog, int formatVersion, Namespace namespace, List<RawDocument> specs) {
+        Optional<CollectionEntry> collection = catalog.find(namespace);
         List<IndexDefinition> present = new ArrayList<>();
         collection.ifPresent(entry -> entry.indexes().forEach(index -> present.add(index.definition())));
         List<IndexDefinition> definitions = new ArrayList<>();
@@ -36,7 +37,7 @@ public final class IndexSpecs {
                 throw ErrorCode.INVALID_OPTIONS.because(
                         "%s is a time-series collection, which can have neither unique nor text indexes", namespace);
             }
-            if (definition.unique() && !definition.isOrdered() && member.formatVersion() < 2) {
+            if (definition.unique() && !definition.isOrdered() && formatVersion < 2) {
                 throw ErrorCode.CANNOT_CREATE_INDEX.because(
                         "Unique text and geospatial indexes need data format 2; finish the upgrade of this replica set first");
             }

@@ -4,27 +4,36 @@ import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.set.ReplicaSet;
+import io.ostraka.node.view.Views;
 import java.util.List;
+import java.util.function.Supplier;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 
 /** {@code $indexStats}: a document for each index, with how often plans used it since the member was opened. */
 public final class IndexStats {
-    private final Member member;
+    private final Views views;
+    private final ReplicaSet set;
+    private final Supplier<String> address;
+    private final Clock clock;
 
-    public IndexStats(Member member) {
-        this.member = member;
+    public IndexStats(Views views, ReplicaSet set, Supplier<String> address, Clock clock) {
+        this.views = views;
+        this.set = set;
+        this.address = address;
+        this.clock = clock;
     }
 
     public List<RawDocument> stage(SnapshotOpener.Opened opened, BsonDocument options) {
         if (!options.isEmpty()) {
             throw location(28803, "The $indexStats stage specification must be an empty object");
         }
-        long since = member.settings().clock().wallMillis() - 1_000 * member.uptimeSeconds();
+        long since = clock.wallMillis() - 1_000 * set.uptimeSeconds();
         return opened.collection().map(CollectionEntry::indexes).orElse(List.of()).stream()
                 .map(index -> row(index, since))
                 .toList();
@@ -34,9 +43,9 @@ public final class IndexStats {
         RawBuilder row = new RawBuilder()
                 .put("name", index.name())
                 .put("key", index.definition().keyPattern())
-                .put("host", member.settings().address().get())
+                .put("host", address.get())
                 .openDocument("accesses")
-                .put("ops", member.views().indexUses().of(index.ident()))
+                .put("ops", views.indexUses().of(index.ident()))
                 .put("since", new BsonDateTime(since))
                 .close()
                 .put("spec", index.definition().toDocument());

@@ -14,7 +14,6 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ListedOptions;
 import io.ostraka.node.command.support.FirstBatch;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.member.Member;
 import java.util.List;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -30,9 +29,9 @@ public final class ListIndexesCommand extends DeclaredCommand<ListIndexesRequest
     private final SnapshotOpener reading;
     private final CursorRegistry cursors;
 
-    public ListIndexesCommand(Member member, CursorRegistry cursors) {
+    public ListIndexesCommand(SnapshotOpener reading, CursorRegistry cursors) {
         super(CatalogSpecs.LIST_INDEXES);
-        reading = new SnapshotOpener(member);
+        this.reading = reading;
         this.cursors = cursors;
     }
 

@@ -13,7 +13,8 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.index.IndexWriter;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.set.ReplicaSet;
+import io.ostraka.node.view.Views;
 import java.util.List;
 
 /**
@@ -22,11 +23,15 @@ import java.util.List;
  * <pre>{ reIndex: name }  →  { nIndexesWas, nIndexes, indexes: [ … ] }</pre>
  */
 public final class ReIndexCommand extends DeclaredCommand<Namespace> {
-    private final Member member;
+    private final Views views;
+    private final IndexWriter indexWriter;
+    private final ReplicaSet set;
 
-    public ReIndexCommand(Member member) {
+    public ReIndexCommand(Views views, IndexWriter indexWriter, ReplicaSet set) {
         super(CatalogSpecs.RE_INDEX.withParser(ReIndexCommand::parseRequest));
-        this.member = member;
+        this.views = views;
+        this.indexWriter = indexWriter;
+        this.set = set;
     }
 
     private static Namespace parseRequest(Fields fields) {
@@ -35,27 +40,25 @@ public final class ReIndexCommand extends DeclaredCommand<Namespace> {
 
     @Override
     public RawDocument run(Namespace namespace, Operation operation) {
-        int members =
-                member.set().config().map(config -> config.members().size()).orElse(1);
+        int members = set.config().map(config -> config.members().size()).orElse(1);
         if (members > 1 || operation.options().shardVersion().isPresent()) {
             throw ILLEGAL_OPERATION.because(
                     "reIndex is only allowed on a single-member replica set. Drop and recreate the index instead.");
         }
-        CollectionEntry entry = member.views()
-                .catalog()
+        CollectionEntry entry = views.catalog()
                 .find(namespace)
                 .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
         entry.checkIsCollection();
         for (IndexEntry index : entry.indexes()) {
             if (!index.definition().isId()) {
-                int before = member.indexes().drop(namespace, List.of(index.name()), operation);
-                IndexWriter.Created made = member.indexes().create(namespace, List.of(index.definition()), operation);
+                int before = indexWriter.drop(namespace, List.of(index.name()), operation);
+                IndexWriter.Created made = indexWriter.create(namespace, List.of(index.definition()), operation);
                 if (made.after() != before) {
                     break; // A concurrent operation has changed the indexes.
                 }
             }
         }
-        List<IndexEntry> now = member.views().catalog().get(namespace).indexes();
+        List<IndexEntry> now = views.catalog().get(namespace).indexes();
         RawBuilder reply = new RawBuilder()
                 .put("nIndexesWas", entry.indexes().size())
                 .put("nIndexes", now.size())

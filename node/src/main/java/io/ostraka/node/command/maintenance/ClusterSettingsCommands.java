@@ -10,24 +10,23 @@ import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.FeatureCompatibilityRequest;
 import io.ostraka.command.spec.AdminSpecs;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.command.support.StateGate;
-import io.ostraka.node.member.Member;
 import io.ostraka.node.member.StoredRules;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.bson.BsonDocument;
 
 /** The commands for query settings, cluster parameters and the feature compatibility version. */
 public final class ClusterSettingsCommands {
-    private final Member member;
+    private final Consumer<Operation> formatUpgrade;
     private final StoredRules rules;
 
-    public ClusterSettingsCommands(Member member) {
-        this.member = member;
-        rules = member.rules();
+    public ClusterSettingsCommands(StoredRules rules, Consumer<Operation> formatUpgrade) {
+        this.rules = rules;
+        this.formatUpgrade = formatUpgrade;
     }
 
-    public List<Command<?>> all() {
+    public List<Command<?>> all(UnaryOperator<Command<?>> primaryOnly) {
         return List.of(
                 AdminSpecs.SET_FEATURE_COMPATIBILITY_VERSION
                         .withParser(FeatureCompatibilityRequest::parse)
@@ -37,34 +36,25 @@ public final class ClusterSettingsCommands {
                                 CommandRequirements.Kind.CONTROL,
                                 Fields::own)
                         .handle((_, operation) -> upgradeFormat(operation)),
-                StateGate.of(
-                        AdminSpecs.SET_QUERY_SETTINGS
-                                .withParser(QuerySettings.Wanted::set)
-                                .handle((wanted, operation) -> rules.change(now -> now.with(wanted), operation)
-                                        .queries()
-                                        .byHash()
-                                        .get(wanted.hash())),
-                        member),
-                StateGate.of(
-                        AdminSpecs.REMOVE_QUERY_SETTINGS
-                                .withParser(QuerySettings.Wanted::remove)
-                                .handle((wanted, operation) -> change(now -> now.with(wanted), operation)),
-                        member),
-                StateGate.of(
-                        AdminSpecs.SET_CLUSTER_PARAMETER
-                                .withParser(ClusterParameters::parse)
-                                .handle((parameter, operation) -> change(now -> now.with(parameter), operation)),
-                        member),
+                primaryOnly.apply(AdminSpecs.SET_QUERY_SETTINGS
+                        .withParser(QuerySettings.Wanted::set)
+                        .handle((wanted, operation) -> rules.change(now -> now.with(wanted), operation)
+                                .queries()
+                                .byHash()
+                                .get(wanted.hash()))),
+                primaryOnly.apply(AdminSpecs.REMOVE_QUERY_SETTINGS
+                        .withParser(QuerySettings.Wanted::remove)
+                        .handle((wanted, operation) -> change(now -> now.with(wanted), operation))),
+                primaryOnly.apply(AdminSpecs.SET_CLUSTER_PARAMETER
+                        .withParser(ClusterParameters::parse)
+                        .handle((parameter, operation) -> change(now -> now.with(parameter), operation))),
                 AdminSpecs.GET_CLUSTER_PARAMETER
                         .withParser(fields -> fields.own())
                         .handle((names, _) -> rules.all().shown(names)),
-                StateGate.of(
-                        AdminSpecs.SET_USER_WRITE_BLOCK_MODE
-                                .withParser(fields -> fields.requiredValue("global")
-                                        .asBoolean()
-                                        .getValue())
-                                .handle((blocked, operation) -> change(now -> now.blocking(blocked), operation)),
-                        member));
+                primaryOnly.apply(AdminSpecs.SET_USER_WRITE_BLOCK_MODE
+                        .withParser(fields ->
+                                fields.requiredValue("global").asBoolean().getValue())
+                        .handle((blocked, operation) -> change(now -> now.blocking(blocked), operation))));
     }
 
     private BsonDocument change(UnaryOperator<ClusterRules> how, Operation operation) {
@@ -73,7 +63,7 @@ public final class ClusterSettingsCommands {
     }
 
     private BsonDocument upgradeFormat(Operation operation) {
-        member.upgradeFormat(operation);
+        formatUpgrade.accept(operation);
         return new BsonDocument();
     }
 }

@@ -2,9 +2,10 @@ package io.ostraka.node.command.maintenance;
 
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
+import io.ostraka.command.spec.AdminSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -26,30 +27,20 @@ import io.ostraka.storage.RecordStore;
  * Reads and writes go on. A dry run changes nothing and gives no estimate. A collection smaller than
  * {@code freeSpaceTargetMB} cannot free that much and is skipped.
  */
-public final class CompactCommand implements Command<CompactCommand.Request> {
+public final class CompactCommand extends DeclaredCommand<CompactCommand.Request> {
     record Request(Namespace namespace, boolean dryRun, long targetMegabytes) {}
 
     private final Member member;
     private final SnapshotOpener reading;
 
     public CompactCommand(Member member) {
+        super(AdminSpecs.COMPACT.withParser(CompactCommand::parseRequest));
         this.member = member;
         reading = new SnapshotOpener(member);
     }
 
-    @Override
-    public String name() {
-        return "compact";
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.read("compact");
-    }
-
-    @Override
-    public Request parse(Fields fields) {
-        fields.bool("force", false);
+    private static Request parseRequest(Fields fields) {
+        IgnoredOptions.acceptBoolean(fields, "force");
 
         return new Request(
                 new Namespace(fields.database(), fields.collection()),

@@ -10,10 +10,11 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.member.Member;
 import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.query.execute.Source;
 import io.ostraka.query.index.IndexKeyRange;
 import java.security.MessageDigest;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.bson.BsonMaxKey;
 import org.bson.BsonMinKey;
 import org.bson.BsonValue;
@@ -43,11 +45,15 @@ public final class DbHashCommand extends DeclaredCommand<DbHashCommand.Request> 
 
     record Request(String database, List<String> collections) {}
 
-    private final Member member;
+    private final Views views;
+    private final Supplier<String> address;
+    private final Clock clock;
 
-    public DbHashCommand(Member member) {
+    public DbHashCommand(Views views, Supplier<String> address, Clock clock) {
         super(DiagnosticSpecs.DB_HASH.withParser(DbHashCommand::parseRequest));
-        this.member = member;
+        this.views = views;
+        this.address = address;
+        this.clock = clock;
     }
 
     private static Request parseRequest(Fields fields) {
@@ -63,11 +69,11 @@ public final class DbHashCommand extends DeclaredCommand<DbHashCommand.Request> 
 
     @Override
     public RawDocument run(Request request, Operation operation) {
-        long started = member.settings().clock().nanos();
+        long started = clock.nanos();
         Map<String, CollectionEntry> hashed = new TreeMap<>();
         Map<String, String> digests = new TreeMap<>();
         MessageDigest all = md5();
-        try (View view = member.view()) {
+        try (View view = views.open()) {
             view.catalog().ofDatabase(request.database).stream()
                     .filter(entry -> !entry.isView())
                     .filter(entry -> isMeant(request, entry.namespace()))
@@ -79,8 +85,7 @@ public final class DbHashCommand extends DeclaredCommand<DbHashCommand.Request> 
                 all.update(digest.getBytes(java.nio.charset.StandardCharsets.US_ASCII));
             });
         }
-        RawBuilder reply =
-                new RawBuilder().put("host", member.settings().address().get()).openDocument("collections");
+        RawBuilder reply = new RawBuilder().put("host", address.get()).openDocument("collections");
         digests.forEach(reply::put);
         reply.close().openArray("capped");
         int at = 0;
@@ -93,7 +98,7 @@ public final class DbHashCommand extends DeclaredCommand<DbHashCommand.Request> 
         hashed.forEach((name, entry) -> reply.put(name, entry.uuidValue()));
         return reply.close()
                 .put("md5", HexFormat.of().formatHex(all.digest()))
-                .put("timeMillis", (member.settings().clock().nanos() - started) / 1_000_000)
+                .put("timeMillis", (clock.nanos() - started) / 1_000_000)
                 .build();
     }
 

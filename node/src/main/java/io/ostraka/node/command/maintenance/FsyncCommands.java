@@ -7,8 +7,10 @@ import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.command.spec.AdminSpecs;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.set.ReplicaSet;
+import io.ostraka.node.write.Proposer;
 import io.ostraka.node.write.WriteGate;
+import io.ostraka.storage.Engine;
 import java.util.List;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -31,12 +33,14 @@ public final class FsyncCommands {
 
     private record Fsync(boolean lock, long timeoutMillis) {}
 
-    private final Member member;
+    private final Engine engine;
+    private final ReplicaSet set;
     private final WriteGate gate;
 
-    public FsyncCommands(Member member) {
-        this.member = member;
-        gate = member.parts().proposer().gate();
+    public FsyncCommands(Engine engine, ReplicaSet set, Proposer proposer) {
+        this.engine = engine;
+        this.set = set;
+        gate = proposer.gate();
     }
 
     public List<Command<?>> all() {
@@ -54,18 +58,18 @@ public final class FsyncCommands {
 
     private BsonDocument fsync(Fsync request, Operation operation) {
         if (!request.lock) {
-            member.engine().flush();
+            engine.flush();
             return new BsonDocument("numFiles", new BsonInt32(1));
         }
-        if (!member.isLeader()) {
+        if (!set.group().leadership().isPresent()) {
             throw NOT_WRITABLE_PRIMARY.because(
                     "fsyncLock must run on the primary. It blocks writes on the whole replica set, so any "
                             + "member's files can then be copied.");
         }
         long count = gate.lock(operation, request.timeoutMillis * 1_000_000);
         try {
-            member.engine().flush();
-            member.engine().keepFiles(true);
+            engine.flush();
+            engine.keepFiles(true);
         } catch (RuntimeException e) {
             long unused = gate.unlock();
             throw e;
@@ -78,7 +82,7 @@ public final class FsyncCommands {
     /** Unlocks, or throws IllegalOperation if not locked. */
     private BsonDocument unlock() {
         long left = gate.unlock();
-        member.engine().keepFiles(false);
+        engine.keepFiles(false);
         return new BsonDocument("info", new BsonString("fsyncUnlock completed"))
                 .append("lockCount", new BsonInt64(left));
     }

@@ -17,10 +17,13 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.lock.LockTables;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.Terms;
+import io.ostraka.storage.Engine;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.bson.BsonArray;
@@ -48,11 +51,17 @@ public final class MaintenanceCommands {
 
     private record Quorum(Namespace namespace, List<String> indexes) {}
 
-    private final Member member;
+    private final Views views;
+    private final Engine engine;
+    private final Terms terms;
+    private final Clock clock;
     private final AtomicReference<Operation> compacting = new AtomicReference<>();
 
-    public MaintenanceCommands(Member member) {
-        this.member = member;
+    public MaintenanceCommands(Views views, Engine engine, Terms terms, Clock clock) {
+        this.views = views;
+        this.engine = engine;
+        this.terms = terms;
+        this.clock = clock;
     }
 
     public List<Command<?>> all() {
@@ -89,18 +98,16 @@ public final class MaintenanceCommands {
             }
             return new BsonDocument();
         }
-        Operation operation =
-                member.internal("autoCompact", Deadline.never(member.settings().clock()));
+        Operation operation = Operation.ofProcess("autoCompact", "admin", Deadline.never(clock));
         if (!compacting.compareAndSet(null, operation)) {
             throw OBJECT_IS_BUSY.because("autoCompact is already running; stop it with {autoCompact: false}");
         }
         Thread.ofPlatform().daemon().name("auto-compact").start(() -> {
             try {
                 long freed = 0;
-                for (CollectionEntry collection : member.views().catalog().all()) {
+                for (CollectionEntry collection : views.catalog().all()) {
                     if (!collection.isView()) {
-                        freed += CompactCommand.compact(
-                                member.engine(), collection, request.targetMegabytes(), operation);
+                        freed += CompactCommand.compact(engine, collection, request.targetMegabytes(), operation);
                     }
                 }
                 LogEvent.log(LOG.atInfo(), 20_000_003, "autoCompact has freed {bytes} bytes", freed);
@@ -119,7 +126,7 @@ public final class MaintenanceCommands {
 
     private BsonDocument locks() {
         BsonArray shown = new BsonArray();
-        for (LockTables.Use use : member.parts().terms().current().locks().uses()) {
+        for (LockTables.Use use : terms.current().locks().uses()) {
             shown.add(new BsonDocument("resourceId", new BsonString("{Collection, " + use.namespace() + "}"))
                     .append("granted", modes(use.sharers(), use.exclusive() ? 1 : 0))
                     .append("pending", modes(use.waitingToShare(), use.waitingAlone())));
@@ -144,8 +151,7 @@ public final class MaintenanceCommands {
     }
 
     private BsonDocument checkBuilding(Quorum quorum) {
-        CollectionEntry collection = member.views()
-                .catalog()
+        CollectionEntry collection = views.catalog()
                 .find(quorum.namespace)
                 .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Collection '%s' was not found.", quorum.namespace));
         List<String> building = collection.indexes().stream()

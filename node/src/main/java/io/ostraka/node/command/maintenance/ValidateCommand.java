@@ -13,7 +13,8 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.member.QueryContexts;
+import io.ostraka.node.write.Indexer;
 import java.util.List;
 
 /**
@@ -24,13 +25,15 @@ import java.util.List;
 public final class ValidateCommand extends DeclaredCommand<ValidateCommand.Request> {
     record Request(Namespace namespace, boolean checkBson) {}
 
-    private final Member member;
+    private final Indexer indexer;
+    private final QueryContexts contexts;
     private final SnapshotOpener reading;
 
-    public ValidateCommand(Member member) {
+    public ValidateCommand(SnapshotOpener reading, Indexer indexer, QueryContexts contexts) {
         super(DiagnosticSpecs.VALIDATE.withParser(ValidateCommand::parseRequest));
-        this.member = member;
-        reading = new SnapshotOpener(member);
+        this.reading = reading;
+        this.indexer = indexer;
+        this.contexts = contexts;
     }
 
     private static Request parseRequest(Fields fields) {
@@ -51,9 +54,8 @@ public final class ValidateCommand extends DeclaredCommand<ValidateCommand.Reque
                     .orElseThrow(() ->
                             NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist to validate.", namespace));
             DocumentCompliance compliance =
-                    new DocumentCompliance(entry, member.context(operation::checkAlive), request.checkBson());
-            Validation found = new Validation(
-                            opened.view(), entry, member.parts().indexer(), operation)
+                    new DocumentCompliance(entry, contexts.create(operation::checkAlive), request.checkBson());
+            Validation found = new Validation(opened.view(), entry, indexer, operation)
                     .inspecting(compliance)
                     .run();
             RawBuilder reply = new RawBuilder()

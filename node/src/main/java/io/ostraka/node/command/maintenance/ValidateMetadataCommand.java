@@ -11,7 +11,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.view.Views;
 import io.ostraka.query.index.AccessMethod;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -20,17 +20,17 @@ import org.bson.BsonValue;
 
 /** {@code validateDBMetadata}: see {@link ValidateMetadataRequest}. */
 public final class ValidateMetadataCommand extends DeclaredCommand<ValidateMetadataRequest> {
-    private final Member member;
+    private final Views views;
 
-    public ValidateMetadataCommand(Member member) {
+    public ValidateMetadataCommand(Views views) {
         super(DiagnosticSpecs.VALIDATE_DB_METADATA);
-        this.member = member;
+        this.views = views;
     }
 
     @Override
     public RawDocument run(ValidateMetadataRequest request, Operation operation) {
         BsonArray errors = new BsonArray();
-        for (CollectionEntry entry : member.views().catalog().all()) {
+        for (CollectionEntry entry : views.catalog().all()) {
             boolean meant =
                     request.asked().map(entry.namespace().database()::equals).orElse(true)
                             && (request.collections().isEmpty()

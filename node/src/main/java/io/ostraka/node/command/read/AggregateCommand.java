@@ -20,9 +20,10 @@ import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.command.support.FirstBatch;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.command.support.SourceStage;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.member.QueryContexts;
 import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.view.Selection;
+import io.ostraka.node.view.Views;
 import io.ostraka.node.watch.ChangeStream;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.execute.Execution;
@@ -47,7 +48,8 @@ import org.bson.BsonDocument;
  * The planner runs the leading stages, so that they can use indexes.
  */
 public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
-    private final Member member;
+    private final Views views;
+    private final QueryContexts contexts;
     private final SnapshotOpener reading;
     private final CursorRegistry cursors;
     private final Map<String, SourceStage> outside;
@@ -55,18 +57,21 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
     private final PipelineOutput output;
 
     public AggregateCommand(
-            Member member,
+            SnapshotOpener reading,
+            Views views,
+            QueryContexts contexts,
             CursorRegistry cursors,
             Map<String, SourceStage> outside,
             QueryExplainer explaining,
             PipelineOutput output) {
         super(CrudSpecs.AGGREGATE);
+        this.reading = reading;
+        this.views = views;
+        this.contexts = contexts;
         this.output = output;
-        this.member = member;
         this.cursors = cursors;
         this.outside = Map.copyOf(outside);
         this.explaining = explaining;
-        reading = new SnapshotOpener(member);
     }
 
     /** Returns the pipeline's prefix as a query. */
@@ -122,7 +127,7 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         operation.refuseInTransaction("$changeStream");
         reading.awaitConcern(operation);
         DocumentCursor.Puller puller = new DocumentCursor.Puller(operation.unhurried());
-        RunContext context = member.context(puller).with(Collation.of(request.collation()));
+        RunContext context = contexts.create(puller).with(Collation.of(request.collation()));
         ChangeStreamRequest watched = ChangeStreamRequest.parse(
                 request.database(),
                 request.collection(),
@@ -135,7 +140,7 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
                 context,
                 (id, fragment) -> ResumeToken.of(id).fragment(fragment).toRaw());
 
-        ChangeStream stream = ChangeStream.open(member.views(), watched, rest::apply);
+        ChangeStream stream = ChangeStream.open(views, watched, rest::apply);
         return cursors.open(
                 stream,
                 request.namespace(),
@@ -147,7 +152,7 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
 
     private void write(AggregateRequest request, Operation operation) {
         operation.checkMayOutput();
-        Variables variables = Variables.of(request.let(), member.context(new DocumentCursor.Puller(operation)));
+        Variables variables = Variables.of(request.let(), contexts.create(new DocumentCursor.Puller(operation)));
         Pipeline pipeline = Pipeline.parse(request.pipeline(), variables);
         try (DocumentStream documents = cursor(request.withoutLast(), operation).documents()) {
             output.write(
@@ -188,7 +193,7 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
     private DocumentCursor cursor(AggregateRequest request, Operation operation) {
         DocumentCursor.Puller puller = new DocumentCursor.Puller(operation);
         RunContext plain =
-                reading.spilling(member.context(puller).with(collation(request)), request.allowDiskUse(), operation);
+                reading.spilling(contexts.create(puller).with(collation(request)), request.allowDiskUse(), operation);
         Pipeline pipeline = Pipeline.parse(request.pipeline(), Variables.of(request.let(), plain));
         if (request.collection().isEmpty() && !pipeline.hasOwnDocuments()) {
             throw INVALID_NAMESPACE.because(

@@ -11,7 +11,6 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.member.Member;
 import io.ostraka.node.view.Selection;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.execute.Execution;
@@ -29,10 +28,10 @@ public final class CountCommand extends DeclaredCommand<CountRequest> {
     private final SnapshotOpener reading;
     private final AggregateCommand aggregate;
 
-    public CountCommand(Member member, AggregateCommand aggregate) {
+    public CountCommand(SnapshotOpener reading, AggregateCommand aggregate) {
         super(CrudSpecs.COUNT);
+        this.reading = reading;
         this.aggregate = aggregate;
-        reading = new SnapshotOpener(member);
     }
 
     @Override

@@ -10,7 +10,6 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.member.Member;
 import io.ostraka.node.view.Selection;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.execute.DistinctValues;
@@ -31,10 +30,10 @@ public final class DistinctCommand extends DeclaredCommand<DistinctRequest> {
     private final SnapshotOpener reading;
     private final AggregateCommand aggregate;
 
-    public DistinctCommand(Member member, AggregateCommand aggregate) {
+    public DistinctCommand(SnapshotOpener reading, AggregateCommand aggregate) {
         super(CrudSpecs.DISTINCT);
+        this.reading = reading;
         this.aggregate = aggregate;
-        reading = new SnapshotOpener(member);
     }
 
     static FindQuery query(DistinctRequest request, Collation collation) {

@@ -16,9 +16,10 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.command.support.DocumentCursor;
 import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.member.QueryContexts;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
@@ -34,17 +35,24 @@ import java.util.Optional;
  * A cursor reads one snapshot unless it is tailable.
  */
 public final class FindCommand extends DeclaredCommand<FindRequest> {
-    private final Member member;
+    private final Views views;
+    private final QueryContexts contexts;
     private final SnapshotOpener reading;
     private final CursorRegistry cursors;
     private final AggregateCommand aggregate;
 
-    public FindCommand(Member member, CursorRegistry cursors, AggregateCommand aggregate) {
+    public FindCommand(
+            SnapshotOpener reading,
+            Views views,
+            QueryContexts contexts,
+            CursorRegistry cursors,
+            AggregateCommand aggregate) {
         super(CrudSpecs.FIND);
+        this.reading = reading;
+        this.views = views;
+        this.contexts = contexts;
         this.aggregate = aggregate;
-        this.member = member;
         this.cursors = cursors;
-        reading = new SnapshotOpener(member);
     }
 
     @Override
@@ -60,7 +68,7 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
         }
         DocumentCursor.Puller puller = new DocumentCursor.Puller(operation);
         RunContext context = reading.spilling(
-                member.context(puller).with(reading.collation(namespace, request.collation())),
+                contexts.create(puller).with(reading.collation(namespace, request.collation())),
                 request.allowDiskUse(),
                 operation);
         Selection selection = Selection.of(FindQueryParser.of(request, context), context);
@@ -112,7 +120,7 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
         }
         Selection all = new Selection(selection.query().skipping(0).limited(0), selection.test(), selection.context());
         return new TailableCursor(
-                member.views(),
+                views,
                 collection,
                 new TailableCursor.Words(
                         all, request.showRecordId(), request.awaitData(), request.skip(), request.limit()),

@@ -9,13 +9,17 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Ids;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.command.collection.CreateCommand;
 import io.ostraka.node.command.support.DocumentCursor;
 import io.ostraka.node.command.write.InsertCommand;
 import io.ostraka.node.command.write.UpdateCommand;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.member.QueryContexts;
+import io.ostraka.node.view.Views;
 import io.ostraka.query.index.IndexField;
 import io.ostraka.query.output.OutCollection;
 import io.ostraka.query.output.OutputDestination;
@@ -34,13 +38,29 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class PipelineOutput implements OutputDestination {
 
-    private final Member member;
+    private final Views views;
+    private final CollectionWriter collectionWriter;
+    private final QueryContexts contexts;
+    private final Clock clock;
+    private final Ids ids;
     private final CreateCommand create;
     private final InsertCommand insert;
     private final UpdateCommand update;
 
-    public PipelineOutput(Member member, CreateCommand create, InsertCommand insert, UpdateCommand update) {
-        this.member = member;
+    public PipelineOutput(
+            Views views,
+            CollectionWriter collectionWriter,
+            QueryContexts contexts,
+            Clock clock,
+            Ids ids,
+            CreateCommand create,
+            InsertCommand insert,
+            UpdateCommand update) {
+        this.views = views;
+        this.collectionWriter = collectionWriter;
+        this.contexts = contexts;
+        this.clock = clock;
+        this.ids = ids;
         this.create = create;
         this.insert = insert;
         this.update = update;
@@ -48,13 +68,13 @@ public final class PipelineOutput implements OutputDestination {
 
     /** Writes all documents. {@code database} is the target's default database. */
     void write(Stage stage, String database, boolean bypassValidation, DocumentStream documents, Operation operation) {
-        new OutputWriter(this, member.settings().ids(), bypassValidation, operation)
-                .write(stage, database, documents, member.context(new DocumentCursor.Puller(operation)));
+        new OutputWriter(this, ids, bypassValidation, operation)
+                .write(stage, database, documents, contexts.create(new DocumentCursor.Puller(operation)));
     }
 
     @Override
     public Optional<BsonDocument> options(Namespace namespace, Operation operation) {
-        return member.views().catalog().find(namespace).map(CollectionEntry::options);
+        return views.catalog().find(namespace).map(CollectionEntry::options);
     }
 
     @Override
@@ -65,12 +85,12 @@ public final class PipelineOutput implements OutputDestination {
 
     @Override
     public void createLike(Namespace temporary, Namespace target, Operation operation) {
-        member.collections().createLike(temporary, target, writeTo(target, operation));
+        collectionWriter.createLike(temporary, target, writeTo(target, operation));
     }
 
     @Override
     public void replace(Namespace temporary, Namespace target, Operation operation) {
-        member.collections().rename(temporary, target, true, writeTo(target, operation));
+        collectionWriter.rename(temporary, target, true, writeTo(target, operation));
     }
 
     private static Operation writeTo(Namespace target, Operation operation) {
@@ -79,8 +99,8 @@ public final class PipelineOutput implements OutputDestination {
 
     @Override
     public void discard(Namespace temporary) {
-        Deadline deadline = Deadline.in(member.settings().clock(), OutCollection.CLEAN_UP_MILLIS);
-        boolean unused = member.collections().drop(temporary, member.internal("drop", deadline));
+        Deadline deadline = Deadline.in(clock, OutCollection.CLEAN_UP_MILLIS);
+        boolean unused = collectionWriter.drop(temporary, Operation.ofProcess("drop", "admin", deadline));
     }
 
     @Override
@@ -102,7 +122,7 @@ public final class PipelineOutput implements OutputDestination {
 
     @Override
     public boolean hasUniqueIndex(Namespace target, Set<FieldPath> fields, Operation operation) {
-        return member.views().catalog().find(target).stream()
+        return views.catalog().find(target).stream()
                 .flatMap(entry -> entry.indexes().stream())
                 .anyMatch(index -> isUniqueOn(index, fields));
     }

@@ -13,7 +13,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.view.Views;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.query.plan.FindQuery;
@@ -23,6 +23,7 @@ import io.ostraka.query.projection.Projection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDateTime;
@@ -47,12 +48,14 @@ public final class PlanCacheCommands {
         RawDocument run(PlanCacheRequest request, CollectionEntry collection);
     }
 
-    private final Member member;
+    private final Views views;
+    private final Supplier<String> address;
     private final PlanCache plans;
 
-    public PlanCacheCommands(Member member) {
-        this.member = member;
-        plans = member.views().plans();
+    public PlanCacheCommands(Views views, Supplier<String> address) {
+        this.views = views;
+        this.address = address;
+        plans = views.plans();
     }
 
     public List<Command<?>> all() {
@@ -154,9 +157,7 @@ public final class PlanCacheCommands {
                         .append("createdFromQuery", words(entry.query()))
                         .append("cachedPlan", entry.plan())
                         .append("indexFilterSet", BsonBoolean.valueOf(isFiltered(collection, entry)))
-                        .append(
-                                "host",
-                                new BsonString(member.settings().address().get()))));
+                        .append("host", new BsonString(address.get()))));
             }
         });
         return rows;
@@ -167,8 +168,7 @@ public final class PlanCacheCommands {
     }
 
     private Command<?> command(CommandSpec<PlanCacheRequest> spec, Rule rule, RawDocument withoutCollection) {
-        return spec.handleRaw((request, _) -> member.views()
-                .catalog()
+        return spec.handleRaw((request, _) -> views.catalog()
                 .find(new Namespace(request.database(), request.collection()))
                 .map(collection -> rule.run(request, collection))
                 .orElse(withoutCollection));

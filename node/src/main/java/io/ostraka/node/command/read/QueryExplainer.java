@@ -12,9 +12,9 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.member.Member;
 import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.view.PlanChoice;
 import io.ostraka.node.view.Selection;
@@ -34,6 +34,7 @@ import io.ostraka.query.stage.Stage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -43,14 +44,16 @@ import org.bson.BsonValue;
 
 /** Builds the {@code queryPlanner} and {@code executionStats} sections. */
 public final class QueryExplainer {
-    private final Member member;
+    private final Supplier<String> address;
+    private final Clock clock;
     private final ProcessInfo process;
     private final SnapshotOpener reading;
 
-    public QueryExplainer(Member member, ProcessInfo process) {
-        this.member = member;
+    public QueryExplainer(SnapshotOpener reading, Supplier<String> address, Clock clock, ProcessInfo process) {
+        this.reading = reading;
+        this.address = address;
+        this.clock = clock;
         this.process = process;
-        reading = new SnapshotOpener(member);
     }
 
     RawDocument query(
@@ -128,8 +131,7 @@ public final class QueryExplainer {
                     opened.view(),
                     request.database(),
                     reading.context(operation).with(query.collation()));
-            CountedPipeline counted = new CountedPipeline(
-                    pushdown.rest().withoutWriter(), member.settings().clock()::nanos);
+            CountedPipeline counted = new CountedPipeline(pushdown.rest().withoutWriter(), clock::nanos);
             BsonArray stages = new BsonArray();
             if (!pipeline.hasOwnDocuments()) {
                 PlanConsumer use = execution -> counted.run(execution.documents(), context);
@@ -222,15 +224,15 @@ public final class QueryExplainer {
             PlanNode plan,
             Selection selection,
             PlanConsumer use) {
-        long started = member.settings().clock().nanos();
+        long started = clock.nanos();
         try (Execution execution = Execution.open(
                 plan,
                 new CollectionSource(opened.view(), collection),
                 selection.context(),
                 selection.query().metadata())) {
-            execution.counters().startTiming(member.settings().clock()::nanos);
+            execution.counters().startTiming(clock::nanos);
             use.pull(execution);
-            long millis = (member.settings().clock().nanos() - started) / 1_000_000;
+            long millis = (clock.nanos() - started) / 1_000_000;
             return execution.counters().executionStats(millis);
         }
     }
@@ -254,7 +256,7 @@ public final class QueryExplainer {
     }
 
     private RawDocument finish(BsonDocument shown, RawDocument command) {
-        String address = member.settings().address().get();
+        String address = this.address.get();
         int colon = address.lastIndexOf(':');
         BsonDocument explained = command.toBson();
         BsonValue settings = explained.remove(QueryRules.FIELD);

@@ -1,10 +1,10 @@
 package io.ostraka.node.command.replication;
 
 import io.ostraka.command.admin.Role;
-import io.ostraka.node.member.Member;
 import io.ostraka.node.set.MemberState;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetConfig;
+import io.ostraka.node.view.Views;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.bson.BsonArray;
@@ -20,20 +20,21 @@ import org.bson.types.ObjectId;
 
 /** A replica set member's fields in {@code hello}. */
 public final class MemberRole implements Role {
-    private final Member member;
+    private final Views views;
+    private final ReplicaSet set;
 
-    public MemberRole(Member member) {
-        this.member = member;
+    public MemberRole(Views views, ReplicaSet set) {
+        this.views = views;
+        this.set = set;
     }
 
     @Override
     public boolean isWritable() {
-        return member.isLeader();
+        return set.group().leadership().isPresent();
     }
 
     @Override
     public BsonDocument helloFields() {
-        ReplicaSet set = member.set();
         Optional<SetConfig> config = set.config();
         Optional<SetConfig.Member> self = set.self();
         if (config.isEmpty() || self.isEmpty()) {
@@ -77,14 +78,12 @@ public final class MemberRole implements Role {
 
     /** Increases with the term, as drivers require. */
     private BsonObjectId electionId() {
-        return new BsonObjectId(new ObjectId(String.format(
-                java.util.Locale.ROOT, "7fffffff%016x", member.views().term())));
+        return new BsonObjectId(new ObjectId(String.format(java.util.Locale.ROOT, "7fffffff%016x", views.term())));
     }
 
     private BsonDocument lastWrite() {
-        BsonDocument position = opTime(member);
-        BsonDateTime date = new BsonDateTime(
-                Integer.toUnsignedLong(new BsonTimestamp(member.views().time()).getTime()) * 1000);
+        BsonDocument position = opTime(views, set);
+        BsonDateTime date = new BsonDateTime(Integer.toUnsignedLong(new BsonTimestamp(views.time()).getTime()) * 1000);
         return new BsonDocument("opTime", position)
                 .append("lastWriteDate", date)
                 .append("majorityOpTime", position)
@@ -92,8 +91,7 @@ public final class MemberRole implements Role {
     }
 
     /** Returns the last applied optime. */
-    static BsonDocument opTime(Member member) {
-        return new BsonDocument("ts", new BsonTimestamp(member.views().time()))
-                .append("t", new BsonInt64(member.views().term()));
+    static BsonDocument opTime(Views views, ReplicaSet set) {
+        return new BsonDocument("ts", new BsonTimestamp(views.time())).append("t", new BsonInt64(views.term()));
     }
 }

@@ -39,7 +39,7 @@ public final class MemberSections {
     }
 
     private static BsonDocument repl(Member member) {
-        MemberRole role = new MemberRole(member);
+        MemberRole role = new MemberRole(member.views(), member.set());
         BsonDocument repl = new BsonDocument("isWritablePrimary", BsonBoolean.valueOf(role.isWritable()))
                 .append("ismaster", BsonBoolean.valueOf(role.isWritable())); // mongostat looks for it
         repl.putAll(role.helloFields());

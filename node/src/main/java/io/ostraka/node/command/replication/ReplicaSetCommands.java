@@ -16,7 +16,7 @@ import io.ostraka.command.spec.ReplicationSpecs;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.expiry.OplogTruncator;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.member.OplogBounds;
 import io.ostraka.node.set.MemberRequests.JoinSetRequest;
 import io.ostraka.node.set.MemberRequests.MemberStatusRequest;
 import io.ostraka.node.set.MemberRequests.NoopRequest;
@@ -25,6 +25,8 @@ import io.ostraka.node.set.MemberRequests.RaftRequest;
 import io.ostraka.node.set.RaftMembers;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetConfig;
+import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.storage.Stamp;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -64,16 +66,26 @@ public final class ReplicaSetCommands {
 
     private record StepDown(long seconds, long catchUpSeconds, boolean force) {}
 
-    private final Member member;
+    private final AtomicWrite atomicWrite;
+    private final OplogBounds oplogBounds;
+    private final Stamp stamp;
     private final ReplicaSet set;
     private final SnapshotOpener reading;
     private final ReplicaSetStatus status;
 
-    public ReplicaSetCommands(Member member) {
-        this.member = member;
-        set = member.set();
-        reading = new SnapshotOpener(member);
-        status = new ReplicaSetStatus(member);
+    public ReplicaSetCommands(
+            SnapshotOpener reading,
+            ReplicaSetStatus status,
+            AtomicWrite atomicWrite,
+            ReplicaSet set,
+            OplogBounds oplogBounds,
+            Stamp stamp) {
+        this.reading = reading;
+        this.status = status;
+        this.atomicWrite = atomicWrite;
+        this.set = set;
+        this.oplogBounds = oplogBounds;
+        this.stamp = stamp;
     }
 
     public List<Command<?>> all() {
@@ -246,15 +258,15 @@ public final class ReplicaSetCommands {
 
     /** The size applies whenever this member is primary, because truncation is replicated. */
     private BsonDocument resizeOplog(Resize asked, Operation operation) {
-        OplogTruncator.Limits now = member.oplogBounds().get();
+        OplogTruncator.Limits now = oplogBounds.get();
         long bytes = asked.megabytes.isPresent() ? (long) (asked.megabytes.getAsDouble() * (1 << 20)) : now.bytes();
         OplogTruncator.Limits next = OplogTruncator.Limits.of(bytes, now.retentionMillis());
-        member.oplogBounds().set(asked.hours.isPresent() ? next.retaining(asked.hours.getAsDouble()) : next, operation);
+        oplogBounds.set(asked.hours.isPresent() ? next.retaining(asked.hours.getAsDouble()) : next, operation);
         return new BsonDocument();
     }
 
     private BsonDocument self() {
-        return new BsonDocument("id", new BsonString(member.stamp().memberId().toString()));
+        return new BsonDocument("id", new BsonString(stamp.memberId().toString()));
     }
 
     private BsonDocument raft(RaftRequest message, Operation operation) {
@@ -275,7 +287,7 @@ public final class ReplicaSetCommands {
     }
 
     private BsonDocument noop(Operation operation) {
-        member.noop(operation);
+        atomicWrite.noop(operation);
         return new BsonDocument();
     }
 

@@ -3,10 +3,11 @@ package io.ostraka.node.command.replication;
 import static io.ostraka.core.error.ErrorCode.INVALID_REPLICA_SET_CONFIG;
 
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.member.Member;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.set.MemberState;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetConfig;
+import io.ostraka.node.view.Views;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,13 +23,15 @@ import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 
 /** Implements {@code replSetGetStatus} by querying the other members. */
-final class ReplicaSetStatus {
-    private final Member member;
+public final class ReplicaSetStatus {
+    private final Views views;
+    private final Clock clock;
     private final ReplicaSet set;
 
-    ReplicaSetStatus(Member member) {
-        this.member = member;
-        set = member.set();
+    public ReplicaSetStatus(Views views, ReplicaSet set, Clock clock) {
+        this.views = views;
+        this.set = set;
+        this.clock = clock;
     }
 
     /** @throws io.ostraka.core.error.CommandException 94 NotYetInitialized */
@@ -57,10 +60,10 @@ final class ReplicaSetStatus {
         }
         int voters =
                 (int) config.members().stream().filter(SetConfig.Member::votes).count();
-        BsonDocument opTime = MemberRole.opTime(member);
-        BsonDateTime last = date(member.views().time());
+        BsonDocument opTime = MemberRole.opTime(views, set);
+        BsonDateTime last = date(views.time());
         return new BsonDocument("set", new BsonString(set.name()))
-                .append("date", new BsonDateTime(member.settings().clock().wallMillis()))
+                .append("date", new BsonDateTime(clock.wallMillis()))
                 .append("myState", new BsonInt32(set.state().number()))
                 .append("term", new BsonInt64(set.term()))
                 .append("syncSourceHost", new BsonString(syncSource()))
@@ -95,20 +98,19 @@ final class ReplicaSetStatus {
     private BsonDocument self(SetConfig.Member self, SetConfig config) {
         MemberState state = set.state();
         BsonDocument row = row(self, state, 1)
-                .append("uptime", new BsonInt64(member.uptimeSeconds()))
-                .append("optime", MemberRole.opTime(member))
-                .append("optimeDate", date(member.views().time()))
-                .append("optimeWritten", MemberRole.opTime(member))
-                .append("optimeWrittenDate", date(member.views().time()))
-                .append("lastAppliedWallTime", date(member.views().time()))
-                .append("lastDurableWallTime", date(member.views().time()))
-                .append("lastWrittenWallTime", date(member.views().time()))
+                .append("uptime", new BsonInt64(set.uptimeSeconds()))
+                .append("optime", MemberRole.opTime(views, set))
+                .append("optimeDate", date(views.time()))
+                .append("optimeWritten", MemberRole.opTime(views, set))
+                .append("optimeWrittenDate", date(views.time()))
+                .append("lastAppliedWallTime", date(views.time()))
+                .append("lastDurableWallTime", date(views.time()))
+                .append("lastWrittenWallTime", date(views.time()))
                 .append("syncSourceHost", new BsonString(syncSource()))
                 .append("syncSourceId", new BsonInt32(idOf(syncSource(), config)))
                 .append("infoMessage", new BsonString(""));
         if (state == MemberState.PRIMARY) {
-            BsonTimestamp elected = set.elected()
-                    .orElseGet(() -> new BsonTimestamp(member.views().time()));
+            BsonTimestamp elected = set.elected().orElseGet(() -> new BsonTimestamp(views.time()));
             row.append("electionTime", elected).append("electionDate", date(elected.getValue()));
         }
         if (set.maintained() > 0) {
@@ -121,9 +123,9 @@ final class ReplicaSetStatus {
     }
 
     private BsonDocument other(SetConfig.Member other, SetConfig config, Operation operation) {
-        long asked = member.settings().clock().nanos();
+        long asked = clock.nanos();
         Optional<BsonDocument> about = set.about(other, operation);
-        BsonDateTime now = new BsonDateTime(member.settings().clock().wallMillis());
+        BsonDateTime now = new BsonDateTime(clock.wallMillis());
         if (about.isEmpty()) {
             return row(other, MemberState.DOWN, 0)
                     .append("uptime", new BsonInt64(0))
@@ -149,7 +151,7 @@ final class ReplicaSetStatus {
                 .append("lastWrittenWallTime", told.get("date"))
                 .append("lastHeartbeat", now)
                 .append("lastHeartbeatRecv", now)
-                .append("pingMs", new BsonInt64((member.settings().clock().nanos() - asked) / 1_000_000))
+                .append("pingMs", new BsonInt64((clock.nanos() - asked) / 1_000_000))
                 .append("lastHeartbeatMessage", new BsonString(set.whyNotTheSame(other, told)))
                 .append("syncSourceHost", new BsonString(source))
                 .append("syncSourceId", new BsonInt32(idOf(source, config)))

@@ -11,7 +11,6 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.member.Member;
 import io.ostraka.query.value.Values;
 import org.bson.BsonValue;
 
@@ -26,10 +25,10 @@ public final class CollStatsCommand extends DeclaredCommand<CollStatsCommand.Req
     private final SnapshotOpener reading;
     private final CollectionStats stats;
 
-    public CollStatsCommand(Member member) {
+    public CollStatsCommand(SnapshotOpener reading, CollectionStats stats) {
         super(DiagnosticSpecs.COLL_STATS.withParser(CollStatsCommand::parseRequest));
-        reading = new SnapshotOpener(member);
-        stats = new CollectionStats(member);
+        this.reading = reading;
+        this.stats = stats;
     }
 
     private static Request parseRequest(Fields fields) {

@@ -7,19 +7,22 @@ import io.ostraka.command.dispatch.Usage;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.member.Member;
 import io.ostraka.node.view.CollectionScans;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.query.value.Values;
+import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.RecordStore;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.bson.BsonBoolean;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
@@ -29,10 +32,16 @@ import org.bson.BsonString;
 public final class CollectionStats {
     private static final List<String> OPTIONS = List.of("latencyStats", "storageStats", "count", "queryExecStats");
 
-    private final Member member;
+    private final Views views;
+    private final Engine engine;
+    private final Supplier<String> address;
+    private final Clock clock;
 
-    public CollectionStats(Member member) {
-        this.member = member;
+    public CollectionStats(Views views, Engine engine, Supplier<String> address, Clock clock) {
+        this.views = views;
+        this.engine = engine;
+        this.address = address;
+        this.clock = clock;
     }
 
     /**
@@ -84,12 +93,12 @@ public final class CollectionStats {
 
     long storageBytes(CollectionEntry collection) {
         RecordStore store = new RecordStore(collection.ident());
-        return member.engine().estimatedBytes(Family.RECORDS, store.start(), store.end());
+        return engine.estimatedBytes(Family.RECORDS, store.start(), store.end());
     }
 
     long indexBytes(IndexEntry index) {
         IndexStore store = new IndexStore(index.ident());
-        return member.engine().estimatedBytes(Family.INDEX, store.start(), store.end());
+        return engine.estimatedBytes(Family.INDEX, store.start(), store.end());
     }
 
     /**
@@ -102,8 +111,8 @@ public final class CollectionStats {
         check(options);
         RawBuilder row = new RawBuilder()
                 .put("ns", namespace)
-                .put("host", new BsonString(member.settings().address().get()))
-                .put("localTime", new BsonDateTime(member.settings().clock().wallMillis()));
+                .put("host", new BsonString(address.get()))
+                .put("localTime", new BsonDateTime(clock.wallMillis()));
         if (options.get("latencyStats") instanceof BsonDocument wanted) {
             boolean histograms = Values.isTrue(wanted.get("histograms", BsonBoolean.FALSE));
             row.put("latencyStats", RawDocument.of(usage.latencies(namespace, histograms)));
@@ -122,7 +131,7 @@ public final class CollectionStats {
                             .orElse(0L)));
         }
         if (options.containsKey("queryExecStats")) {
-            CollectionScans scans = member.views().scans();
+            CollectionScans scans = views.scans();
             Optional<Integer> ident = opened.collection().map(CollectionEntry::ident);
             row.openDocument("queryExecStats")
                     .openDocument("collectionScans")

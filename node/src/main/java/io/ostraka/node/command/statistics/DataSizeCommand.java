@@ -11,10 +11,10 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.member.Member;
 import io.ostraka.node.view.KeyWalk;
 import io.ostraka.node.view.View;
 import java.util.Arrays;
@@ -40,13 +40,13 @@ public final class DataSizeCommand extends DeclaredCommand<DataSizeCommand.Reque
             long maxSize,
             long maxObjects) {}
 
-    private final Member member;
+    private final Clock clock;
     private final SnapshotOpener reading;
 
-    public DataSizeCommand(Member member) {
+    public DataSizeCommand(SnapshotOpener reading, Clock clock) {
         super(DiagnosticSpecs.DATA_SIZE.withParser(DataSizeCommand::parseRequest));
-        this.member = member;
-        reading = new SnapshotOpener(member);
+        this.reading = reading;
+        this.clock = clock;
     }
 
     private static Request parseRequest(Fields fields) {
@@ -66,7 +66,7 @@ public final class DataSizeCommand extends DeclaredCommand<DataSizeCommand.Reque
 
     @Override
     public RawDocument run(Request request, Operation operation) {
-        long started = member.settings().clock().nanos();
+        long started = clock.nanos();
         try (SnapshotOpener.Opened opened = reading.open(operation, request.namespace())) {
             Sum sum = new Sum(request);
             opened.collection().ifPresent(entry -> sum.add(opened.view(), entry, operation));
@@ -77,8 +77,7 @@ public final class DataSizeCommand extends DeclaredCommand<DataSizeCommand.Reque
             if (sum.reached) {
                 reply.put("maxReached", true);
             }
-            return reply.put("millis", (member.settings().clock().nanos() - started) / 1_000_000)
-                    .build();
+            return reply.put("millis", (clock.nanos() - started) / 1_000_000).build();
         }
     }
 

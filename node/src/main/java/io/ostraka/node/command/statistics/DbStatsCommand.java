@@ -9,13 +9,14 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
-import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.storage.DataFolder;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonInt64;
@@ -59,13 +60,15 @@ public final class DbStatsCommand extends DeclaredCommand<DbStatsCommand.Request
 
     private static final List<String> FREE = List.of("freeStorageSize", "indexFreeStorageSize", "totalFreeStorageSize");
 
-    private final Member member;
+    private final Views views;
+    private final Supplier<DataFolder.Disk> diskUsage;
     private final CollectionStats stats;
 
-    public DbStatsCommand(Member member) {
+    public DbStatsCommand(CollectionStats stats, Views views, Supplier<DataFolder.Disk> diskUsage) {
         super(DiagnosticSpecs.DB_STATS.withParser(DbStatsCommand::parseRequest));
-        this.member = member;
-        stats = new CollectionStats(member);
+        this.stats = stats;
+        this.views = views;
+        this.diskUsage = diskUsage;
     }
 
     private static Request parseRequest(Fields fields) {
@@ -86,7 +89,7 @@ public final class DbStatsCommand extends DeclaredCommand<DbStatsCommand.Request
         long views;
         List<CollectionEntry> collections;
         Optional<BsonDocument> counted;
-        try (View view = member.view()) {
+        try (View view = this.views.open()) {
             collections = view.catalog().ofDatabase(request.database());
             counted = request.counted().map(which -> which.count(collections));
             views = collections.stream().filter(CollectionEntry::isView).count();
@@ -119,7 +122,7 @@ public final class DbStatsCommand extends DeclaredCommand<DbStatsCommand.Request
             // RocksDB files contain no reusable space.
             FREE.forEach(name -> reply.put(name, new BsonDouble(0)));
         }
-        DataFolder.Disk disk = member.disk();
+        DataFolder.Disk disk = diskUsage.get();
         reply.put("fsUsedSize", new BsonDouble(disk.usedBytes() / scale))
                 .put("fsTotalSize", new BsonDouble(disk.totalBytes() / scale));
         counted.ifPresent(counts -> reply.put("counted", counts));

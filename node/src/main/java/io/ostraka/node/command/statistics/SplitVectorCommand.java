@@ -15,7 +15,6 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.member.Member;
 import io.ostraka.node.view.KeyWalk;
 import io.ostraka.node.view.View;
 import java.util.ArrayList;
@@ -48,9 +47,9 @@ public final class SplitVectorCommand extends DeclaredCommand<SplitVectorCommand
 
     private final SnapshotOpener reading;
 
-    public SplitVectorCommand(Member member) {
+    public SplitVectorCommand(SnapshotOpener reading) {
         super(ShardingSpecs.SPLIT_VECTOR.withParser(SplitVectorCommand::parseRequest));
-        reading = new SnapshotOpener(member);
+        this.reading = reading;
     }
 
     private static Request parseRequest(Fields fields) {

@@ -32,7 +32,11 @@ public final class DeleteCommand extends DeclaredCommand<DeleteRequest> {
     public DeleteCommand(Member member) {
         super(CrudSpecs.DELETE);
         this.member = member;
-        changing = new UpdateExecutor(member);
+        changing = new UpdateExecutor(
+                member.editor(),
+                member::editor,
+                member::context,
+                member.settings().ids());
     }
 
     public static FindQuery query(DeleteRequest.Statement statement, Variables variables, Collation collation) {

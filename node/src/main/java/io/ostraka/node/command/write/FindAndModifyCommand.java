@@ -11,7 +11,9 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.command.support.DocumentCursor;
 import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.member.QueryContexts;
+import io.ostraka.node.placement.PlacementGuard;
+import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.session.StatementRecorder;
 import io.ostraka.node.write.EditOutcome;
 import io.ostraka.query.collation.Collation;
@@ -34,13 +36,24 @@ import org.bson.BsonNull;
  * </pre>
  */
 public final class FindAndModifyCommand extends DeclaredCommand<FindAndModifyRequest> {
-    private final Member member;
+    private final SnapshotOpener reading;
+    private final PlacementGuard guard;
+    private final SessionWriter sessions;
+    private final QueryContexts contexts;
     private final UpdateExecutor changing;
 
-    public FindAndModifyCommand(Member member) {
+    public FindAndModifyCommand(
+            SnapshotOpener reading,
+            UpdateExecutor changing,
+            PlacementGuard guard,
+            SessionWriter sessions,
+            QueryContexts contexts) {
         super(CrudSpecs.FIND_AND_MODIFY);
-        this.member = member;
-        changing = new UpdateExecutor(member);
+        this.reading = reading;
+        this.changing = changing;
+        this.guard = guard;
+        this.sessions = sessions;
+        this.contexts = contexts;
     }
 
     public static FindQuery query(FindAndModifyRequest request, Variables variables, Collation collation) {
@@ -50,12 +63,12 @@ public final class FindAndModifyCommand extends DeclaredCommand<FindAndModifyReq
 
     @Override
     public RawDocument run(FindAndModifyRequest request, Operation operation) {
-        Variables variables = Variables.of(request.let(), member.context(new DocumentCursor.Puller(operation)));
+        Variables variables = Variables.of(request.let(), contexts.create(new DocumentCursor.Puller(operation)));
         Namespace namespace = new Namespace(request.database(), request.collection());
-        FindQuery query = query(request, variables, SnapshotOpener.collation(member, namespace, request.collation()));
+        FindQuery query = query(request, variables, reading.collation(namespace, request.collation()));
         UnaryOperator<RawDocument> projection = projection(request, query, variables, operation);
-        member.settings().guard().arrive(operation, namespace);
-        return member.sessions().held(operation, session -> {
+        guard.arrive(operation, namespace);
+        return sessions.held(operation, session -> {
             int number = operation.options().statement(0);
             Optional<RawDocument> first = session.first(number);
             if (first.isPresent()) {
@@ -120,7 +133,7 @@ public final class FindAndModifyCommand extends DeclaredCommand<FindAndModifyReq
             throw ErrorCode.BAD_VALUE.because("cannot use a positional projection and return the new document");
         }
         RunContext context =
-                member.context(new DocumentCursor.Puller(operation)).with(query.collation());
+                contexts.create(new DocumentCursor.Puller(operation)).with(query.collation());
         return Projector.of(projection, query.filter(), context)::apply;
     }
 }

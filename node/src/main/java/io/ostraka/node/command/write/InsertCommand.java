@@ -3,6 +3,7 @@ package io.ostraka.node.command.write;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 
 import io.ostraka.command.dispatch.DeclaredCommand;
+import io.ostraka.command.request.Bypass;
 import io.ostraka.command.request.InsertRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
@@ -10,15 +11,19 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Buckets;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.crud.Inserter;
+import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.session.HeldSession;
+import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.session.StatementRecorder;
+import io.ostraka.node.view.Views;
 import io.ostraka.node.write.InsertOutcome;
 import io.ostraka.node.write.WriteError;
 import io.ostraka.query.timeseries.BucketInsert;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Implements {@code insert}.
@@ -30,24 +35,32 @@ import java.util.Optional;
 public final class InsertCommand extends DeclaredCommand<InsertRequest> {
     private static final RawDocument ONE = new RawBuilder().put("n", 1).build();
 
-    private final Member member;
+    private final Views views;
+    private final PlacementGuard guard;
+    private final Function<Bypass, Inserter> inserters;
+    private final SessionWriter sessions;
 
-    public InsertCommand(Member member) {
+    public InsertCommand(
+            Views views, PlacementGuard guard, Function<Bypass, Inserter> inserters, SessionWriter sessions) {
         super(CrudSpecs.INSERT);
-        this.member = member;
+        this.views = views;
+        this.guard = guard;
+        this.inserters = inserters;
+        this.sessions = sessions;
     }
 
     @Override
     public RawDocument run(InsertRequest request, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
-        member.settings().guard().arrive(operation, namespace);
-        Optional<Buckets> buckets = Buckets.of(member.views().catalog(), namespace);
+        guard.arrive(operation, namespace);
+        Optional<Buckets> buckets = Buckets.of(views.catalog(), namespace);
         if (buckets.isPresent()) {
             return unpacked(request, buckets.get(), operation);
         }
-        return member.sessions().held(operation, session -> {
+        return sessions.held(operation, session -> {
             if (!session.isNumbered()) {
-                InsertOutcome outcome = member.inserter(request.bypass())
+                InsertOutcome outcome = inserters
+                        .apply(request.bypass())
                         .insert(namespace, request.documents(), request.ordered(), operation);
                 return WriteReply.finish(new RawBuilder().put("n", outcome.inserted()), outcome.errors());
             }
@@ -63,7 +76,7 @@ public final class InsertCommand extends DeclaredCommand<InsertRequest> {
         }
         return BucketInsert.run(buckets.layout(), request.documents(), request.ordered(), measurements -> {
             InsertOutcome outcome =
-                    member.inserter(request.bypass()).insert(series, measurements, request.ordered(), operation);
+                    inserters.apply(request.bypass()).insert(series, measurements, request.ordered(), operation);
             return WriteReply.finish(new RawBuilder(), outcome.errors());
         });
     }
@@ -84,7 +97,7 @@ public final class InsertCommand extends DeclaredCommand<InsertRequest> {
         StatementRecorder recorded =
                 new StatementRecorder(session, place -> options.statement(places.get(place)), _ -> ONE);
         InsertOutcome outcome =
-                member.inserter(request.bypass()).insert(namespace, documents, request.ordered(), recorded, operation);
+                inserters.apply(request.bypass()).insert(namespace, documents, request.ordered(), recorded, operation);
         List<WriteError> errors = new ArrayList<>();
         for (WriteError error : outcome.errors()) {
             errors.add(new WriteError(places.get(error.index()), error.error()));

@@ -36,7 +36,11 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
     public UpdateCommand(Member member) {
         super(CrudSpecs.UPDATE);
         this.member = member;
-        changing = new UpdateExecutor(member);
+        changing = new UpdateExecutor(
+                member.editor(),
+                member::editor,
+                member::context,
+                member.settings().ids());
     }
 
     public static FindQuery query(UpdateRequest.Statement statement, Variables variables, Collation collation) {

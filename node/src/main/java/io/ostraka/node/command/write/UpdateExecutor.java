@@ -8,10 +8,11 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.WriteScope;
+import io.ostraka.core.time.Ids;
 import io.ostraka.node.command.support.DocumentCursor;
 import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.crud.Editor;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.member.QueryContexts;
 import io.ostraka.node.session.StatementRecorder;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.write.Edit;
@@ -25,14 +26,21 @@ import io.ostraka.query.update.UpdateContext;
 import io.ostraka.query.update.UpdateParser;
 import io.ostraka.query.update.Updater;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** Compiles and runs updates and deletes. Thread-safe. */
 public final class UpdateExecutor {
-    private final Member member;
+    private final Editor editor;
+    private final Function<Bypass, Editor> editors;
+    private final QueryContexts contexts;
+    private final Ids ids;
 
-    public UpdateExecutor(Member member) {
-        this.member = member;
+    public UpdateExecutor(Editor editor, Function<Bypass, Editor> editors, QueryContexts contexts, Ids ids) {
+        this.editor = editor;
+        this.editors = editors;
+        this.contexts = contexts;
+        this.ids = ids;
     }
 
     /**
@@ -54,7 +62,7 @@ public final class UpdateExecutor {
             Optional<WriteScope> within,
             StatementRecorder recorded,
             Operation operation) {
-        Editor editor = member.editor(bypass);
+        Editor editor = editors.apply(bypass);
         Update update = parse(modification, arrayFilters, variables, editor);
         if (multi && update.isReplacement()) {
             throw FAILED_TO_PARSE.because("multi update is not supported for replacement-style update");
@@ -97,7 +105,7 @@ public final class UpdateExecutor {
             Optional<RawDocument> supplied,
             Bypass bypass,
             Operation operation) {
-        Update update = parse(modification, arrayFilters, variables, member.editor(bypass));
+        Update update = parse(modification, arrayFilters, variables, editors.apply(bypass));
         return one(query, modification, update, upsert, supplied, operation);
     }
 
@@ -108,7 +116,7 @@ public final class UpdateExecutor {
 
     private Selection selection(FindQuery query, Operation operation) {
         return Selection.of(
-                query, member.context(new DocumentCursor.Puller(operation)).with(query.collation()));
+                query, contexts.create(new DocumentCursor.Puller(operation)).with(query.collation()));
     }
 
     /** Returns a test of whether the update would modify a document, without writing. */
@@ -118,17 +126,14 @@ public final class UpdateExecutor {
             Optional<RawDocument> arrayFilters,
             Variables variables,
             Operation operation) {
-        Update update = parse(modification, arrayFilters, variables, member.editor(Bypass.NOTHING));
+        Update update = parse(modification, arrayFilters, variables, editors.apply(Bypass.NOTHING));
         Selection selection = selection(query, operation);
         Updater updater = updater(update, query.filter(), selection);
         return document -> updater.apply(document).isPresent();
     }
 
     private Updater updater(Update update, Filter filter, Selection selection) {
-        return Updater.of(
-                update,
-                filter,
-                new UpdateContext(selection.context(), member.settings().ids()::objectId));
+        return Updater.of(update, filter, new UpdateContext(selection.context(), ids::objectId));
     }
 
     private static Update parse(
@@ -157,7 +162,7 @@ public final class UpdateExecutor {
             Operation operation) {
         Selection selection = selection(query, operation);
         return multi
-                ? member.editor().many(namespace, selection, Edit.DELETE, within, operation)
-                : member.editor().one(namespace, selection, Edit.DELETE, Optional.empty(), recorded, operation);
+                ? editor.many(namespace, selection, Edit.DELETE, within, operation)
+                : editor.one(namespace, selection, Edit.DELETE, Optional.empty(), recorded, operation);
     }
 }
