@@ -147,7 +147,7 @@ public final class ShardServer implements AutoCloseable {
                 new Identities(),
                 deleter,
                 preparation);
-        blocks = new AbandonedBlocks(member, config, refresher, preparation, parts.clock());
+        blocks = new AbandonedBlocks(member.views(), config, refresher, preparation, parts.clock());
         transactions = new TransactionService(new TransactionService.Parts(
                 member.views(),
                 member.transactionEnds(),
@@ -232,7 +232,7 @@ public final class ShardServer implements AutoCloseable {
     public List<Command<?>> commands() {
         List<Command<?>> all = new ArrayList<>(placement.all());
         all.addAll(mover.commands());
-        transactions.commands().forEach(command -> all.add(StateGate.of(command, member)));
+        transactions.commands().forEach(command -> all.add(StateGate.of(command, member.set(), member.views())));
         all.addAll(resharder.commands());
         all.add(SplitCommand.of(splitter, member.views()));
         all.add(SplitCommand.sizes(member.views()));

@@ -93,8 +93,7 @@ class StructureTest {
     private static ArchRule memberIsNotAServiceLocator() {
         String assemblers = "NodeCommands|LocalCommands|MemberSections|ShardServer";
         // Exemptions, like the mover and reshard packages. Do not add to them.
-        String exempt = "SnapshotOpener|StateGate|Transactional|TransactionCommands|ListDatabasesCommand"
-                + "|StatementRunner|UpdateCommand|DeleteCommand|CompactCommand|AbandonedBlocks";
+        String exempt = "SnapshotOpener|Transactional|ListDatabasesCommand";
         return noClasses()
                 .that()
                 .resideInAnyPackage("io.ostraka.node..", "io.ostraka.sharding..")
@@ -112,8 +111,6 @@ class StructureTest {
         return noClasses()
                 .that()
                 .resideOutsideOfPackages("io.ostraka.command.spec", "io.ostraka.command.dispatch")
-                .and()
-                .haveNameNotMatching(".*\\.(TransactionCommands|TransactionsOnCluster|FindAndModifyOnCluster)(\\$.*)?")
                 .should()
                 .accessTargetWhere(DescribedPredicate.describe(
                         "creates requirements",

@@ -11,16 +11,12 @@ import org.jspecify.annotations.NullMarked;
 public final class ClusterTimeRequests {
     private ClusterTimeRequests() {}
 
-    /** Retains the snapshot at a time. */
+    /** Retains the snapshot at a time. Only routers of the previous release send it. */
     public record RetainSnapshotRequest(BsonTimestamp time) {
         public static final String NAME = "_ostrakaKeep";
 
         public static RetainSnapshotRequest parse(Fields fields) {
             return new RetainSnapshotRequest(fields.own().asTimestamp());
-        }
-
-        public RawDocument toRaw() {
-            return new RawBuilder().put(NAME, time).build();
         }
     }
 

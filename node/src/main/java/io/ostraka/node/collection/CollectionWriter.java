@@ -184,7 +184,7 @@ public final class CollectionWriter {
     }
 
     /** Waits until the collection creations now running in a database have committed or aborted. */
-    public void awaitMade(String database, Operation operation) {
+    public void awaitCreations(String database, Operation operation) {
         LockTables locks = parts.terms().current().locks();
         for (Namespace name : locked(database)) {
             if (parts.views().catalog().find(name).isPresent()) {

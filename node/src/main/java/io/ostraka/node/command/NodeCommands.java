@@ -105,12 +105,14 @@ public final class NodeCommands {
         };
         for (Command<?> each : SnapshotReads.wrap(documents(parts), now)) {
             all.add(new LocalDatabaseSwitch(
-                    StateGate.of(each, member),
+                    StateGate.of(each, member.set(), member.views()),
                     each,
                     local,
                     namespace -> member.views().shown().containsKey(namespace)));
         }
-        new TransactionCommands(member).all().forEach(each -> all.add(StateGate.of(each, member)));
+        new TransactionCommands(member.transactionEnds())
+                .all()
+                .forEach(each -> all.add(StateGate.of(each, member.set(), member.views())));
         member.transactions().whenEnded(parts.cursors()::killTransaction);
         all.addAll(new ReplicaSetCommands(
                         new SnapshotOpener(member),
@@ -128,7 +130,8 @@ public final class NodeCommands {
                             member.note(data, operation);
                             return new BsonDocument();
                         }),
-                member));
+                member.set(),
+                member.views()));
         all.addAll(
                 new FsyncCommands(member.engine(), member.set(), member.parts().proposer()).all());
         all.addAll(new MaintenanceCommands(
@@ -145,9 +148,10 @@ public final class NodeCommands {
                 AdminSpecs.SET_DEFAULT_RW_CONCERN
                         .withParser(ConcernDefaults::parse)
                         .handle((wanted, operation) -> shown(Optional.of(concerns.change(wanted, operation)), member)),
-                member));
+                member.set(),
+                member.views()));
         all.addAll(new ClusterSettingsCommands(member.rules(), member::upgradeFormat)
-                .all(command -> StateGate.of(command, member)));
+                .all(command -> StateGate.of(command, member.set(), member.views())));
         return List.copyOf(all);
     }
 
@@ -173,8 +177,22 @@ public final class NodeCommands {
                 reading, member.settings().address(), member.settings().clock(), parts.process());
         InsertCommand insert =
                 new InsertCommand(member.views(), member.settings().guard(), member::inserter, member.sessions());
-        UpdateCommand update = new UpdateCommand(member);
-        DeleteCommand delete = new DeleteCommand(member);
+        UpdateCommand update = new UpdateCommand(
+                reading,
+                updates,
+                member.settings().guard(),
+                member::editor,
+                member.sessions(),
+                member.transactions(),
+                member::context);
+        DeleteCommand delete = new DeleteCommand(
+                reading,
+                updates,
+                member.settings().guard(),
+                member.editor(),
+                member.sessions(),
+                member.transactions(),
+                member::context);
         CreateCommand create = new CreateCommand(
                 member.views(),
                 member.settings().guard(),
@@ -204,7 +222,7 @@ public final class NodeCommands {
                         member::inserter,
                         member.settings().clock()),
                 new CollModCommand(reading, member.views(), member.settings().guard(), member.collections()),
-                new CompactCommand(member),
+                new CompactCommand(reading, member.views(), member.engine()),
                 new DbHashCommand(
                         member.views(),
                         member.settings().address(),

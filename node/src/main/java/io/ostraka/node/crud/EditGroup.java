@@ -34,21 +34,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * Edits a few documents in one proposal: locks them in RecordId order, reads them again, evaluates, locks the keys they
- * take, checks them, proposes. One thread, used once; while it waits for its only document another one may take it along, see
- * {@link WaitingEdits}.
+ * Edits a few documents in one proposal: locks them in RecordId order, rereads and evaluates them, then locks and
+ * checks their new keys. Single-use and not thread-safe, except that the lock holder may evaluate a waiting
+ * single-document edit; see {@link WaitingEdits}.
  */
+@NullMarked
 final class EditGroup implements WaitingEdits.Candidate {
     /**
-     * What became of the group.
+     * The outcome of the group.
      *
-     * @param matched documents that were still there and still matched
-     * @param modified those among them that were changed or deleted
-     * @param blocked whether a document is being handed over: then nothing was done, and the caller waits and tries again
-     * @param before the last document edited, as it was
-     * @param after the same as it is now, unless it was deleted
+     * @param matched the number of documents that still existed and matched
+     * @param modified the number of documents changed or deleted
+     * @param blocked whether a document is in a critical section, so that nothing was written and the caller must
+     *     retry
+     * @param before the pre-image of the last document
+     * @param after its post-image, unless it was deleted
      */
     record Result(
             int matched, int modified, boolean blocked, Optional<RawDocument> before, Optional<RawDocument> after) {
@@ -62,8 +65,8 @@ final class EditGroup implements WaitingEdits.Candidate {
             List<DocumentKeys> keysBefore,
             List<DocumentKeys> keysAfter) {}
 
-    /** Edits of others that are proposed with one's own, at most. */
-    private static final int ALONG_MAX = 128;
+    /** The maximum number of waiting edits that join one proposal. */
+    private static final int MAX_COMBINED_EDITS = 128;
 
     private final WriteParts parts;
     private final Term term;
@@ -82,10 +85,12 @@ final class EditGroup implements WaitingEdits.Candidate {
     private Optional<RawDocument> lastAfter = Optional.empty();
 
     /**
-     * @param many whether it is part of an edit of all documents that match, which keep their shard keys
-     * @param recorded of the one document there is, where it is a retryable write
-     * @param present closed before the proposal: a snapshot is not kept while that is written
-     * @param locks holds the collection; let go of by {@link #run} in every case
+     * Creates a group.
+     *
+     * @param many whether it is part of a multi-document edit, which may not change shard keys
+     * @param recorded records the single document of a retryable write
+     * @param present closed before proposing, so that no snapshot is held during the write
+     * @param locks holds the collection lock; always released by {@link #run}
      */
     EditGroup(
             WriteParts parts,
@@ -127,7 +132,7 @@ final class EditGroup implements WaitingEdits.Candidate {
                     return new Result(matched, edited.size(), false, lastBefore, lastAfter);
                 }
             }
-            View view = present.get(); // of what was written before these locks were free
+            View view = present.get(); // Includes writes that held these locks earlier.
             List<RecordId> processed = new ArrayList<>(inOrder.size());
             for (Map.Entry<RecordId, RawDocument> each : inOrder.entrySet()) {
                 if (!evaluate(view, each.getKey(), each.getValue())) {
@@ -159,7 +164,7 @@ final class EditGroup implements WaitingEdits.Candidate {
         }
     }
 
-    /** Waits for a document; false if this edit was taken along by another one meanwhile, and is done. */
+    /** Locks a document. Returns false if the previous lock holder has completed this edit instead. */
     private boolean lock(RecordId id, RawDocument document) {
         Optional<byte[]> shardKey = DocumentOwnership.shardKey(collection, document);
         int ident = collection.ident();
@@ -177,8 +182,8 @@ final class EditGroup implements WaitingEdits.Candidate {
             }
         } finally {
             if (!term.waiting().remove(ident, id, waiting)) {
-                // Whatever has ended the wait: somebody else is at work here, and will have done in a moment.
-                Optional<WaitingEdits.Along> unused = waiting.evaluated().join();
+                // Another thread is evaluating this edit and must finish first.
+                var _ = waiting.evaluated().join();
             }
         }
         Optional<WaitingEdits.Along> along = waiting.evaluated().join();
@@ -199,7 +204,7 @@ final class EditGroup implements WaitingEdits.Candidate {
             RecordId id = edited.getFirst().id;
             RawDocument pending = lastAfter.orElseThrow();
             long bytes = 0;
-            while (along.size() < ALONG_MAX && bytes < WriteLimits.PROPOSAL_BYTES) {
+            while (along.size() < MAX_COMBINED_EDITS && bytes < WriteLimits.PROPOSAL_BYTES) {
                 Optional<WaitingEdits.Waiting> next = term.waiting().take(collection.ident(), id);
                 if (next.isEmpty()) {
                     break;
@@ -212,7 +217,7 @@ final class EditGroup implements WaitingEdits.Candidate {
                     bytes += taken.get().changes().bytes();
                     pending = edit.postImage();
                 }
-                boolean unused = next.get().evaluated().complete(taken);
+                var _ = next.get().evaluated().complete(taken);
             }
             return along.stream().map(WaitingEdits.Along::changes).toList();
         }
@@ -222,15 +227,11 @@ final class EditGroup implements WaitingEdits.Candidate {
             if (along.isEmpty()) {
                 return;
             }
-            CompletableFuture<Fate> unused =
-                    fate.whenComplete((known, failure) -> along.forEach(each -> each.tell(known, failure)));
+            var _ = fate.whenComplete((known, failure) -> along.forEach(each -> each.tell(known, failure)));
         }
     }
 
-    /**
-     * Evaluates this edit on a document that is not written yet, for who has locked it. Only what needs no further lock, and
-     * leaves the document where it is; everything else has its own turn, and errors too.
-     */
+    /** Evaluates this edit for the lock holder. Empty if it fails, needs another lock or moves the document. */
     @Override
     public Optional<ChangeList> evaluateOn(RawDocument pending, RecordId id, LockSet theirs) {
         try {
@@ -292,11 +293,11 @@ final class EditGroup implements WaitingEdits.Candidate {
         return fresh;
     }
 
-    /** False if the document, before or after, is being handed over. */
+    /** Returns false if the document's old or new shard key is in a critical section. */
     private boolean evaluate(View view, RecordId id, RawDocument seen) {
         Optional<RawDocument> found = view.document(collection, id);
         if (found.isEmpty()
-                || !found.get().equals(seen) && !selection.test(collection).test(found.get())) {
+                || (!found.get().equals(seen) && !selection.test(collection).test(found.get()))) {
             return true;
         }
         RawDocument before = found.get();
@@ -328,11 +329,11 @@ final class EditGroup implements WaitingEdits.Candidate {
         }
     }
 
-    /** Asks for ownership of both keys, after both are known to whoever drains a range. */
+    /** Checks ownership of both shard keys, after making both visible to a migration that drains their range. */
     private boolean mayStay(RecordId id, RawDocument before, Optional<RawDocument> after) {
         Optional<byte[]> keyBefore = DocumentOwnership.shardKey(collection, before);
         if (keyBefore.isEmpty()) {
-            return true; // sharded since or not: a document stays where it is, and this lock is in the way of its move
+            return true; // Even if the collection was sharded meanwhile, this lock blocks the document's migration.
         }
         locks.concerns(collection.ident(), id, keyBefore.get());
         Optional<byte[]> keyAfter = after.flatMap(document -> DocumentOwnership.shardKey(collection, document));

@@ -34,14 +34,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 
-/** Updates and deletes documents that a selection finds. Safe for many threads. */
+/** Updates and deletes selected documents. Thread-safe. */
+@NullMarked
 public final class Editor {
 
     /**
-     * A statement that edits the first document its selection finds.
+     * A statement that edits the first matching document.
      *
-     * @param upsert makes the document to insert where none is found
+     * @param upsert supplies the document to insert if none matches
      */
     public record One(Selection selection, Edit edit, Optional<Supplier<RawDocument>> upsert) {}
 
@@ -53,15 +55,15 @@ public final class Editor {
         this.parts = parts;
     }
 
-    /** A client's replacement with its empty timestamps filled, as those of new documents are. */
+    /** Fills in the empty timestamps of a replacement document, as an insert does. */
     public RawDocument dated(RawDocument replacement) {
         return parts.dated(replacement);
     }
 
     /**
-     * Edits the first document the selection finds.
+     * Edits the first matching document.
      *
-     * @param upsert makes the document to insert where none is found
+     * @param upsert supplies the document to insert if none matches
      */
     public EditOutcome one(
             Namespace namespace,
@@ -72,7 +74,7 @@ public final class Editor {
         return one(namespace, selection, edit, upsert, StatementRecorder.NOT, operation);
     }
 
-    /** The same as a retryable write. */
+    /** Edits the first matching document as a retryable write. */
     public EditOutcome one(
             Namespace namespace,
             Selection selection,
@@ -81,7 +83,7 @@ public final class Editor {
             StatementRecorder recorded,
             Operation operation) {
         ReservedCollections.checkWritable(namespace);
-        // One is wanted: a sort then keeps one document in memory instead of all.
+        // With a limit of one, a sort holds only one document.
         Selection first = new Selection(selection.query().limited(1), selection.test(), selection.context());
         Optional<Transaction> transaction = transactions.of(operation);
         if (transaction.isPresent()) {
@@ -112,7 +114,7 @@ public final class Editor {
                     return EditOutcome.NOTHING;
                 }
                 if (duplicate != null) {
-                    // Somebody else's document stands in the way, and it is none that the filter finds.
+                    // The conflicting document does not match the filter.
                     throw duplicate;
                 }
                 present.close();
@@ -147,10 +149,10 @@ public final class Editor {
     }
 
     /**
-     * Runs the first statements of a batch together, where they edit the documents of {@code _id}s.
+     * Runs the leading by-{@code _id} statements of a batch in one proposal.
      *
-     * @param recorded by their places among these
-     * @return what became of them; fewer than were given where the next needs a turn of its own, which may be the first
+     * @param recorded indexed by position in the given statements
+     * @return the outcomes up to the first statement that must run alone
      */
     public List<EditOutcome> together(
             Namespace namespace, List<One> statements, StatementRecorder recorded, Operation operation) {
@@ -167,12 +169,12 @@ public final class Editor {
         return collection.flatMap(entry -> selection.first(view, entry));
     }
 
-    /** Edits all documents the selection finds, each once. No range of the collection changes hands meanwhile. */
+    /** Edits each matching document once. No migration of the collection commits meanwhile. */
     public EditOutcome many(Namespace namespace, Selection selection, Edit edit, Operation operation) {
         return many(namespace, selection, edit, Optional.empty(), operation);
     }
 
-    /** The same, held to these documents. */
+    /** Edits each matching document within a scope. */
     public EditOutcome many(
             Namespace namespace, Selection selection, Edit edit, Optional<WriteScope> within, Operation operation) {
         ReservedCollections.checkWritable(namespace);
@@ -257,7 +259,7 @@ public final class Editor {
         return within.contains(DocumentOwnership.shardKey(collection, document), document);
     }
 
-    /** A group that must begin again does so when the catalog has changed. */
+    /** Retries a blocked group whenever the catalog changes. */
     private EditGroup.Result unblocked(
             Namespace namespace,
             Selection selection,

@@ -139,7 +139,7 @@ public final class Inserter {
                 handedOn = true;
                 if (collection.isEmpty()) {
                     locks.close();
-                    checkMayMake(namespace);
+                    checkImplicitCreate(namespace);
                     parts.guard().checkImplicitCreate(operation, namespace);
                     new CollectionWriter(parts).createImplicitly(namespace, operation);
                 } else if (!group(term, locks, collection.get())) {
@@ -153,7 +153,7 @@ public final class Inserter {
         }
 
         /** Refuses to recreate the temporary collection of an {@code $out}, which is dropped after a failover. */
-        private static void checkMayMake(Namespace namespace) {
+        private static void checkImplicitCreate(Namespace namespace) {
             if (OutCollection.isOne(namespace)) {
                 throw NAMESPACE_NOT_FOUND.because(
                         "The temporary $out collection %s was dropped after a failover. Run the pipeline again.",

@@ -244,7 +244,7 @@ public final class IndexWriter {
             try {
                 CollectionEntry entry = parts.views().catalog().get(namespace);
                 IndexEntry index = find(entry, ident);
-                tell(entry, done, operation);
+                reportProgress(entry, done, operation);
                 NavigableMap<RecordId, RawDocument> page = page(entry, after);
                 done += page.size();
                 more = !page.isEmpty();
@@ -264,7 +264,7 @@ public final class IndexWriter {
     }
 
     /** Reports progress, which concurrent writes must not push beyond the total. */
-    private void tell(CollectionEntry entry, long done, Operation operation) {
+    private void reportProgress(CollectionEntry entry, long done, Operation operation) {
         try (View view = parts.views().open()) {
             long total = view.totals(entry).documents();
             operation.examined().works(new OperationStats.Work(SCAN, Math.min(done, total), total));

@@ -32,13 +32,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A client's session, held by one retryable write from its beginning until the fate of all it proposed is known, so that a
- * retry waits for the first attempt. One thread; {@link #close} ends its use.
+ * A session that a retryable write holds until the outcomes of all its proposals are known, so that a retry waits for
+ * the first attempt. Not thread-safe.
  */
+@NullMarked
 public final class HeldSession implements AutoCloseable {
-    /** Of a write that is no retryable one: knows nothing and records nothing. */
+    /** The session of a non-retryable write, which records nothing. */
+    @SuppressWarnings("NullAway") // Its fields are read only if isRetryable().
     public static final HeldSession NONE = new HeldSession(null, null, null, null, null, Optional.empty(), null);
 
     private final WriteParts parts;
@@ -46,24 +50,26 @@ public final class HeldSession implements AutoCloseable {
     private final LockSet lock;
     private final PresentView present;
     private final CollectionEntry collection;
-    /** This command, and each proposal whose fate is not known yet. */
+    /** Counts this command and each of its unresolved proposals. */
     private final AtomicInteger holders = new AtomicInteger(1);
 
     private Optional<Stored> stored;
-    /** Proposals of which this command has not learned what became of them. */
+    /** Proposals whose outcome this command has not seen. */
     private int unsettled;
 
     private SessionRecord record;
-    /** Of the present number, put away earlier; null before it is asked for. */
-    private List<SessionRecord.Run> older;
+    /** The overflow results of the current txnNumber; loaded on first use. */
+    private @Nullable List<SessionRecord.Run> older;
 
     private final Map<Integer, RawDocument> fresh = new LinkedHashMap<>();
     private final Map<Integer, RawDocument> idle = new LinkedHashMap<>();
 
     /**
-     * @param present the record was read in it; closed with this at the latest
+     * Holds a locked session.
+     *
+     * @param present the snapshot of the record; closed with this session at the latest
      * @param collection {@code config.transactions}
-     * @param record what is known of the command's own number
+     * @param record the record of the command's txnNumber
      */
     HeldSession(
             WriteParts parts,
@@ -83,29 +89,28 @@ public final class HeldSession implements AutoCloseable {
     }
 
     /** Whether this is a retryable write, whose statements are recorded. */
-    public boolean isNumbered() {
+    public boolean isRetryable() {
         return lock != null;
     }
 
-    /** What its write looks at: the View the record was read in, as long as that is present. */
+    /** Returns the snapshot for the write, reusing the record's while it is current. */
     public PresentView present(Views views) {
-        return isNumbered() ? present : new PresentView(views);
+        return isRetryable() ? present : new PresentView(views);
     }
 
     /**
-     * Waits for another catalog. A retryable write begins again for that, so that nobody who needs its session waits for it
-     * meanwhile.
+     * Waits for a catalog change. A retryable write restarts instead, so that it waits without holding its session.
      */
     public void await(CatalogWatch watch) {
-        if (isNumbered()) {
+        if (isRetryable()) {
             throw new RestartWriteException(watch);
         }
         watch.await();
     }
 
-    /** What the statement answered when it ran first, if it did. */
+    /** Returns the statement's original result, if it has run. */
     public Optional<RawDocument> first(int statement) {
-        if (!isNumbered()) {
+        if (!isRetryable()) {
             return Optional.empty();
         }
         Optional<RawDocument> known = record.first(statement);
@@ -118,7 +123,7 @@ public final class HeldSession implements AutoCloseable {
         return SessionRecord.first(older, statement);
     }
 
-    /** All runs put away of a record. */
+    /** Reads a record's overflow results. */
     static List<SessionRecord.Run> older(WriteParts parts, SessionRecord record) {
         List<SessionRecord.Run> runs = new ArrayList<>();
         try (View view = parts.views().open()) {
@@ -139,42 +144,42 @@ public final class HeldSession implements AutoCloseable {
     }
 
     /**
-     * The statement ran and changed nothing. Recorded with the next of this command that does: a retry must not do it
-     * after that one. Alone it may as well be done again.
+     * Notes a statement that changed nothing. It is recorded with the command's next change, after which a retry must
+     * not rerun it.
      */
     public void idle(int statement, RawDocument answer) {
-        if (isNumbered() && record.first(statement).isEmpty()) {
+        if (isRetryable() && record.first(statement).isEmpty()) {
             idle.put(statement, answer);
         }
     }
 
-    /** For the rows of a statement. */
+    /** Returns the statement's identity for its oplog entries. */
     public Optional<OplogRow.Statement> statement(int number) {
         return Optional.of(new OplogRow.Statement(record.lsid(), record.number(), number));
     }
 
-    /** The statement changes something in the proposal being evaluated. */
+    /** Notes a statement that makes a change in the current proposal. */
     public void did(int statement, RawDocument answer) {
         fresh.put(statement, answer.compact());
     }
 
-    /** Forgets what the proposal being evaluated did: it is evaluated anew, or not at all. */
+    /** Discards the results noted for the current proposal. */
     public void undo() {
         fresh.clear();
     }
 
     /**
-     * Adds the record to a proposal whose other changes are complete, and holds the session until its fate is known.
+     * Adds the record to an otherwise complete proposal, and holds the session until its outcome is known.
      *
-     * @param touched the collection it changes
-     * @param locks the proposal's
+     * @param touched the changed collection
+     * @param locks the proposal's locks
      */
     public void addTo(ChangeList changes, UUID touched, LockSet locks) {
         if (fresh.isEmpty()) {
             return;
         }
         if (locks.leadership() != lock.leadership()) {
-            // The session was locked among the locks of another leadership, and may be somebody else's by now.
+            // The session was locked in an earlier term and may now have another holder.
             throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
                     "The primary stepped down during the write. Retry the operation.");
         }
@@ -214,7 +219,7 @@ public final class HeldSession implements AutoCloseable {
         record = record.emptied();
     }
 
-    /** Puts a record in place of what is stored of its session; the parts of a lower number go. */
+    /** Replaces a session's stored record and removes the overflow results of older txnNumbers. */
     static Stored put(
             WriteParts parts,
             Term term,
@@ -261,7 +266,7 @@ public final class HeldSession implements AutoCloseable {
 
     @Override
     public void close() {
-        if (isNumbered()) {
+        if (isRetryable()) {
             present.close();
             release();
         }

@@ -33,8 +33,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import org.jspecify.annotations.NullMarked;
 
-/** Keeps the records by which retried writes find their first results. Safe for many threads. */
+/** Stores the session records from which retried writes get their original results. Thread-safe. */
+@NullMarked
 public final class SessionWriter {
 
     private final WriteParts parts;
@@ -44,15 +46,13 @@ public final class SessionWriter {
     }
 
     /**
-     * Runs a write that holds its session. While a range it writes to is being handed over to another shard it waits without the
-     * session, and then begins again: what the other shard has recorded of the session must come here before the range does.
-     * What the write has done by then is recorded, and answered as for a retry.
+     * Runs a write while holding its session. During a critical section it releases the session, which the migration
+     * needs, and then restarts as a retry. Throws TransactionTooOld for an outdated txnNumber.
      *
-     * @param write gets {@link HeldSession#NONE} where the operation has no {@code txnNumber}
-     * @throws io.ostraka.core.error.CommandException 225 TransactionTooOld for a number below the session's highest
+     * @param write receives {@link HeldSession#NONE} if the operation has no {@code txnNumber}
      */
     public <T> T held(Operation operation, Function<HeldSession, T> write) {
-        // The first one for all waits: they have one bound together.
+        // All waits share the first timeout.
         CatalogWatch watch = null;
         while (true) {
             operation.checkAlive();
@@ -62,7 +62,7 @@ public final class SessionWriter {
             try (HeldSession session = hold(operation)) {
                 return write.apply(session);
             } catch (RestartWriteException blocked) {
-                // By now the session is free.
+                // The session has been released.
                 watch = watch == null ? blocked.watch() : watch;
                 watch.await();
             }
@@ -82,9 +82,7 @@ public final class SessionWriter {
     }
 
     /**
-     * Whether a statement has run here; waits for one that runs.
-     *
-     * @throws io.ostraka.core.error.CommandException 225 as {@link #hold}
+     * Whether a statement has run here; waits if it is running. Throws TransactionTooOld for an outdated txnNumber.
      */
     public boolean hasRun(RawDocument lsid, long number, int statement, Operation operation) {
         RouterTimestamp.ATTEMPT
@@ -144,10 +142,9 @@ public final class SessionWriter {
     }
 
     /**
-     * Adds to a transaction's changes that it is committed, unless the session is known to have gone on: a record of a higher
-     * number may have come with documents of another shard.
+     * Adds the commit record to a transaction's changes, unless a migration has brought a higher txnNumber.
      *
-     * @param collections those it has changed
+     * @param collections the changed collections
      */
     public void commit(Term term, RawDocument lsid, long number, Set<UUID> collections, ChangeList changes) {
         CollectionEntry collection = parts.views().catalog().get(TRANSACTIONS);
@@ -160,18 +157,18 @@ public final class SessionWriter {
         }
     }
 
-    /** The record of a session, as of now. */
+    /** Returns a session's current record. */
     public Optional<SessionRecord> find(RawDocument lsid) {
         try (View view = parts.views().open()) {
             return find(view, lsid);
         }
     }
 
-    /** Makes the collections where they are missing. Before any lock. */
+    /** Creates the session collections if needed. Must be called before taking locks. */
     public void prepare(Operation operation) {
         for (Namespace namespace : List.of(TRANSACTIONS, TRANSACTION_PARTS)) {
             if (parts.views().catalog().find(namespace).isEmpty()) {
-                // The client's operation was sent under the placement of what it writes, not of this.
+                // The client's shard version does not apply to these collections.
                 Operation own = Operation.ofProcess("sessions", namespace.database(), operation.deadline());
                 new CollectionWriter(parts).createImplicitly(namespace, own);
             }
@@ -194,10 +191,9 @@ public final class SessionWriter {
     }
 
     /**
-     * Takes over the records of another shard: a higher number wins, of the same one the statements unite. May be done again
-     * with the same or older ones.
+     * Merges another shard's records: the higher txnNumber wins, and equal ones combine their statements. Idempotent.
      *
-     * @param records whole ones, at most a hundred or so
+     * @param records up to about a hundred records, including their overflow results
      */
     public void merge(List<SessionRecord> records, Operation operation) {
         if (records.isEmpty()) {
@@ -263,29 +259,29 @@ public final class SessionWriter {
                 mine.committed() || other.committed());
     }
 
-    /** Under the session's lock, before its record is written otherwise than by who takes it from there. */
+    /** Invalidates a cached record before it is written directly. The caller holds the session lock. */
     private static void forgetCached(Term term, RawDocument lsid) {
-        Optional<SessionCache.Stored> unused = term.sessions().take(lsid);
+        var _ = term.sessions().take(lsid);
     }
 
-    /** The record of a session in a View. */
+    /** Reads a session's record from a snapshot. */
     public Optional<SessionRecord> find(View view, RawDocument lsid) {
         return view.find(TRANSACTIONS)
                 .flatMap(collection -> Lookup.byId(view, collection, id(lsid)))
                 .map(found -> SessionRecord.of(found.document()));
     }
 
-    /** A record with all that was put away. */
+    /** Returns a record including its overflow results. */
     public SessionRecord whole(SessionRecord record) {
         return record.parts() == 0 ? record : record.whole(HeldSession.older(parts, record));
     }
 
     /**
-     * Forgets sessions that nobody uses at the moment.
+     * Deletes the records of idle sessions.
      *
-     * @param lsids at most a hundred or so
-     * @param before those whose last write was earlier than this wall time
-     * @return how many were forgotten
+     * @param lsids up to about a hundred sessions
+     * @param before the wall time that their last write must precede
+     * @return the number deleted
      */
     public int forget(List<RawDocument> lsids, long before, Operation operation) {
         Optional<CollectionEntry> collection = parts.views().catalog().find(TRANSACTIONS);

@@ -47,14 +47,14 @@ public record StatementRecorder(
 
     /** Attributes the following changes to the statement at a position. */
     public void under(int place, ChangeList changes) {
-        if (session.isNumbered()) {
+        if (session.isRetryable()) {
             changes.under(session.statement(numbers.applyAsInt(place)));
         }
     }
 
     /** Records the outcome of a statement that made a change. */
     public void did(int place, EditOutcome outcome) {
-        if (session.isNumbered()) {
+        if (session.isRetryable()) {
             session.did(numbers.applyAsInt(place), answer.apply(outcome));
         } else if (mayFail) {
             var _ = answer.apply(outcome);
@@ -63,7 +63,7 @@ public record StatementRecorder(
 
     /** Notes a statement that changed nothing; it is recorded with the next change. */
     public void idle(int place, EditOutcome outcome) {
-        if (session.isNumbered()) {
+        if (session.isRetryable()) {
             session.idle(numbers.applyAsInt(place), answer.apply(outcome));
         }
     }

@@ -44,7 +44,7 @@ final class RetryableStatements implements AutoCloseable {
                 .map(write -> new SessionWriter(parts)
                         .holdInTransaction(transaction.term(), transaction.locks(), write, operation))
                 .orElse(HeldSession.NONE);
-        if (session.isNumbered() && session.hasRunAny(statements)) {
+        if (session.isRetryable() && session.hasRunAny(statements)) {
             session.close();
             throw ErrorCode.WRITE_CONFLICT.because("An earlier attempt of this retryable write has run");
         }
@@ -52,20 +52,20 @@ final class RetryableStatements implements AutoCloseable {
 
     /** Attributes the following changes to the statement at a position. */
     void begin(int position) {
-        if (session.isNumbered()) {
+        if (session.isRetryable()) {
             transaction.changes().under(session.statement(operation.options().statement(position)));
         }
     }
 
     void record(int position, Supplier<RawDocument> result) {
-        if (session.isNumbered()) {
+        if (session.isRetryable()) {
             session.did(operation.options().statement(position), result.get());
         }
     }
 
     /** Adds the session record to the transaction. */
     void store(CollectionEntry collection) {
-        if (!session.isNumbered()) {
+        if (!session.isRetryable()) {
             return;
         }
         ChangeList changes = transaction.changes();

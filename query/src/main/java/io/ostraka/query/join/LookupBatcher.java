@@ -107,7 +107,7 @@ final class LookupBatcher implements DocumentStream {
             if (!memory.tryHold(waitingBytes())) {
                 documents = 1;
             } else if (ahead.size() > 1) {
-                look();
+                fetchMatches();
             }
             documents = Math.min(DOCUMENTS_MAX, documents * 2);
         }
@@ -124,7 +124,7 @@ final class LookupBatcher implements DocumentStream {
         return ahead.stream().mapToLong(each -> each.document.size()).sum();
     }
 
-    private void look() {
+    private void fetchMatches() {
         Map<KeyString, Collection<Waiting>> wanted = new HashMap<>();
         Collection<Waiting> withoutValue = new ArrayList<>();
         BsonArray values = new BsonArray();

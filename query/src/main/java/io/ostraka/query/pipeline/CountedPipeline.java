@@ -49,7 +49,7 @@ public final class CountedPipeline {
                         .ifPresent(unwind -> part.asDocument()
                                 .getDocument(part.asDocument().getFirstKey())
                                 .append("unwinding", unwind.toBson().get("$unwind")));
-                if (stage.step.stage().holdsMuch()) {
+                if (stage.step.stage().maySpill()) {
                     part.asDocument().append("usedDisk", BsonBoolean.valueOf(stage.spilled));
                 }
             }

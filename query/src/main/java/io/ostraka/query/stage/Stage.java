@@ -396,7 +396,7 @@ public sealed interface Stage {
     }
 
     /** Whether the stage buffers documents and may spill to disk. */
-    default boolean holdsMuch() {
+    default boolean maySpill() {
         return switch (this) {
             case Sort _, Group _, BucketAuto _, WindowFields _, Densify _, Fill _, Facet _ -> true;
             default -> false;

@@ -46,7 +46,7 @@ public final class DensifyExecutor implements BlockingStage {
     }
 
     public Iterator<RawDocument> run(DocumentStream input) {
-        Iterator<List<RawDocument>> partitions = sort.of(looking(input));
+        Iterator<List<RawDocument>> partitions = sort.of(trackingBounds(input));
         if (!partitions.hasNext() && stage.partitionBy().isEmpty()) {
             return densify(List.of());
         }
@@ -59,13 +59,13 @@ public final class DensifyExecutor implements BlockingStage {
     }
 
     /** Passes documents through while tracking the minimum and maximum value. */
-    private DocumentStream looking(DocumentStream input) {
+    private DocumentStream trackingBounds(DocumentStream input) {
         return new DocumentStream() {
             @Override
             public RawDocument next() {
                 RawDocument document = input.next();
                 if (document != null) {
-                    look(value(document, stage.field()));
+                    extendBounds(value(document, stage.field()));
                 }
                 return document;
             }
@@ -77,7 +77,7 @@ public final class DensifyExecutor implements BlockingStage {
         };
     }
 
-    private void look(BsonValue value) {
+    private void extendBounds(BsonValue value) {
         if (Values.isNullish(value)) {
             return;
         }

@@ -67,7 +67,7 @@ final class PartitionSort implements BlockingStage {
             @Override
             public List<RawDocument> next() {
                 KeyString one = requireNonNull(next).partition;
-                letGo();
+                releasePartition();
                 current = SpillableList.documents(stage, context);
                 while (next != null && Arrays.equals(next.partition.bytes(), one.bytes())) {
                     context.interruption().check();
@@ -79,7 +79,7 @@ final class PartitionSort implements BlockingStage {
         };
     }
 
-    private void letGo() {
+    private void releasePartition() {
         if (current != null) {
             current.close();
             current = null;
@@ -88,7 +88,7 @@ final class PartitionSort implements BlockingStage {
 
     @Override
     public void close() {
-        letGo();
+        releasePartition();
         sort.close();
     }
 

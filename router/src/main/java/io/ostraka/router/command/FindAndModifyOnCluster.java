@@ -1,9 +1,8 @@
 package io.ostraka.router.command;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.FindAndModifyRequest;
+import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -36,36 +35,17 @@ import java.util.Set;
  * {@code findAndModify} on a cluster: on the shard the query names, or where a document was picked for it, the first in
  * the sort's order of all shards. A document that is gone by then is picked anew.
  */
-final class FindAndModifyOnCluster implements Command<FindAndModifyRequest> {
+final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest> {
 
     private final ClusterServices services;
     private final ConfigPassage config;
     private final Picker picker;
 
     FindAndModifyOnCluster(ClusterServices services) {
+        super(CrudSpecs.FIND_AND_MODIFY);
         this.services = services;
         this.config = new ConfigPassage(services);
         this.picker = new Picker(services);
-    }
-
-    @Override
-    public String name() {
-        return "findAndModify";
-    }
-
-    @Override
-    public List<String> aliases() {
-        return List.of("findandmodify");
-    }
-
-    @Override
-    public CommandRequirements needs() {
-        return CommandRequirements.write("update");
-    }
-
-    @Override
-    public FindAndModifyRequest parse(Fields fields) {
-        return FindAndModifyRequest.parse(fields);
     }
 
     @Override

@@ -61,7 +61,7 @@ final class OutputOnCluster implements OutputDestination {
 
     @Override
     public void discard(Namespace temporary) {
-        RawDocument unused = collections.drop(temporary, cleanUp(temporary));
+        var _ = collections.drop(temporary, cleanUp(temporary));
     }
 
     private Operation cleanUp(Namespace temporary) {
@@ -91,13 +91,13 @@ final class OutputOnCluster implements OutputDestination {
 
     @Override
     public void create(Operation command) {
-        RawDocument unused = collections.create(
+        var _ = collections.create(
                 CreateRequest.parse(new Fields("create", command.database(), command.request(), Map.of())), command);
     }
 
     @Override
     public void createLike(Namespace temporary, Namespace target, Operation operation) {
-        RawDocument unused = services.retry().run(target, operation, found -> {
+        var _ = services.retry().run(target, operation, found -> {
             Routing routing = services.cache().orCreated(found, operation);
             if (routing.isSharded()) {
                 throw NAMESPACE_CANNOT_BE_SHARDED.because(
@@ -127,7 +127,7 @@ final class OutputOnCluster implements OutputDestination {
                 .append("dropTarget", BsonBoolean.TRUE);
         RawDocument raw = RawDocument.of(body);
         RenameRequest request = RenameRequest.parse(new Fields("renameCollection", "admin", raw, Map.of()));
-        RawDocument unused = collections.rename(request, part("renameCollection", "admin", raw, operation));
+        var _ = collections.rename(request, part("renameCollection", "admin", raw, operation));
     }
 
     @Override

@@ -3,8 +3,10 @@ package io.ostraka.router.command;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.SessionSpecs;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -27,25 +29,12 @@ public final class TransactionsOnCluster {
     }
 
     public List<Command<?>> all() {
-        return List.of(new End("commitTransaction"), new End("abortTransaction"));
+        return List.of(new End(SessionSpecs.COMMIT_TRANSACTION), new End(SessionSpecs.ABORT_TRANSACTION));
     }
 
-    private final class End implements Command<Optional<RawDocument>> {
-        private final String name;
-
-        End(String name) {
-            this.name = name;
-        }
-
-        @Override
-        public String name() {
-            return name;
-        }
-
-        @Override
-        public CommandRequirements needs() {
-            return new CommandRequirements(
-                    "none", CommandRequirements.Scope.NONE, true, false, CommandRequirements.Kind.CONTROL);
+    private final class End extends DeclaredCommand<Optional<RawDocument>> {
+        End(CommandSpec<Fields> spec) {
+            super(spec.withParser(End::recoveryToken));
         }
 
         @Override
@@ -53,8 +42,7 @@ public final class TransactionsOnCluster {
             return true;
         }
 
-        @Override
-        public Optional<RawDocument> parse(Fields fields) {
+        private static Optional<RawDocument> recoveryToken(Fields fields) {
             Optional<RawDocument> token = fields.document("recoveryToken");
             return token.filter(given -> fields.nested("recoveryToken", given)
                     .string("recoveryShardId")
@@ -65,7 +53,7 @@ public final class TransactionsOnCluster {
         public RawDocument run(Optional<RawDocument> token, Operation operation) {
             if (operation.options().transaction() != Operation.InTransaction.CONTINUES) {
                 throw INVALID_OPTIONS.because(
-                        "'%s' must be run within a transaction: with lsid, txnNumber and autocommit: false", name);
+                        "'%s' must be run within a transaction: with lsid, txnNumber and autocommit: false", name());
             }
             RoutedTransactions transactions = services.gather().transactions();
             TransactionCommitter committer = transactions.committer();

@@ -1,5 +1,6 @@
 package io.ostraka.router.gather;
 
+import io.ostraka.command.request.ClusterTimeRequests.AdvanceTimeRequest;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
@@ -121,7 +122,7 @@ public final class ShardCursor {
 
     /** Lets the cursor's member come to a time. */
     public void reach(BsonTimestamp time, Operation operation) {
-        RawDocument reach = new RawBuilder().put("_ostrakaReach", time).build();
+        RawDocument reach = new AdvanceTimeRequest(time).toRaw();
         RawDocument unused = set.run("admin", reach, Map.of(), true, operation);
     }
 

@@ -31,7 +31,7 @@ public final class RoutedTransactions {
     /** Reusing internal sessions keeps their number at the peak concurrency. */
     private final Deque<TransactionId> idleInternalSessions = new ArrayDeque<>();
 
-    private final TransactionCounters counters = new TransactionCounters();
+    private final RouterTransactionCounters counters = new RouterTransactionCounters();
     private final TransactionCommitter committer;
     private final ClusterTimeSource time;
     private final Ids ids;

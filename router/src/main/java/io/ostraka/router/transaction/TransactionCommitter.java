@@ -16,7 +16,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.router.remote.Threads;
 import io.ostraka.router.transaction.RoutedTransaction.State;
-import io.ostraka.router.transaction.TransactionCounters.CommitType;
+import io.ostraka.router.transaction.RouterTransactionCounters.CommitType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,10 +31,10 @@ public final class TransactionCommitter {
 
     private final Shards shards;
     private final Threads threads;
-    private final TransactionCounters counters;
+    private final RouterTransactionCounters counters;
     private final Clock clock;
 
-    TransactionCommitter(Shards shards, Threads threads, TransactionCounters counters, Clock clock) {
+    TransactionCommitter(Shards shards, Threads threads, RouterTransactionCounters counters, Clock clock) {
         this.shards = shards;
         this.threads = threads;
         this.counters = counters;

@@ -8,7 +8,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.view.Views;
 import io.ostraka.sharding.loop.Loop;
 import io.ostraka.sharding.protocol.MembershipRequests.IsChangingRequest;
 import io.ostraka.sharding.protocol.Replies.IsChangingReply;
@@ -34,7 +34,7 @@ public final class AbandonedBlocks implements AutoCloseable {
     private static final long CALL_MILLIS = 30_000;
     private static final Logger LOG = LoggerFactory.getLogger(AbandonedBlocks.class);
 
-    private final Member member;
+    private final Views views;
     private final ConfigLink config;
     private final PlacementRefresher refresher;
     private final CollectionPreparation preparation;
@@ -44,12 +44,12 @@ public final class AbandonedBlocks implements AutoCloseable {
     private Set<UUID> seen = Set.of();
 
     public AbandonedBlocks(
-            Member member,
+            Views views,
             ConfigLink config,
             PlacementRefresher refresher,
             CollectionPreparation preparation,
             Clock clock) {
-        this.member = member;
+        this.views = views;
         this.config = config;
         this.refresher = refresher;
         this.preparation = preparation;
@@ -63,7 +63,7 @@ public final class AbandonedBlocks implements AutoCloseable {
     }
 
     private void look() {
-        List<CollectionEntry> blocked = member.views().catalog().all().stream()
+        List<CollectionEntry> blocked = views.catalog().all().stream()
                 .filter(entry -> entry.ownership().isPresent())
                 .filter(entry -> entry.ownership().get().isPrepared())
                 .toList();
@@ -89,7 +89,7 @@ public final class AbandonedBlocks implements AutoCloseable {
                 20_000_058,
                 "Releasing the write block on {namespace}: its DDL operation has finished",
                 namespace);
-        Operation operation = member.internal("releaseCollection", Deadline.in(clock, CALL_MILLIS));
+        Operation operation = Operation.ofProcess("releaseCollection", "admin", Deadline.in(clock, CALL_MILLIS));
         if (CollectionPreparation.isReserved(entry.ownership().orElseThrow())) {
             preparation.release(namespace, entry.uuid(), operation);
             return;

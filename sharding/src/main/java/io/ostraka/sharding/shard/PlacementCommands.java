@@ -350,7 +350,7 @@ public final class PlacementCommands {
         } else {
             guard.forget(request.database());
         }
-        collectionWriter.awaitMade(request.database(), operation);
+        collectionWriter.awaitCreations(request.database(), operation);
         return new BsonDocument();
     }
 

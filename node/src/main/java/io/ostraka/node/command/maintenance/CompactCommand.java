@@ -13,7 +13,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.view.Views;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
@@ -30,13 +30,15 @@ import io.ostraka.storage.RecordStore;
 public final class CompactCommand extends DeclaredCommand<CompactCommand.Request> {
     record Request(Namespace namespace, boolean dryRun, long targetMegabytes) {}
 
-    private final Member member;
+    private final Views views;
+    private final Engine engine;
     private final SnapshotOpener reading;
 
-    public CompactCommand(Member member) {
+    public CompactCommand(SnapshotOpener reading, Views views, Engine engine) {
         super(AdminSpecs.COMPACT.withParser(CompactCommand::parseRequest));
-        this.member = member;
-        reading = new SnapshotOpener(member);
+        this.reading = reading;
+        this.views = views;
+        this.engine = engine;
     }
 
     private static Request parseRequest(Fields fields) {
@@ -60,8 +62,8 @@ public final class CompactCommand extends DeclaredCommand<CompactCommand.Request
                     .put("note", "RocksDB cannot estimate the space that a compaction would free")
                     .build();
         }
-        member.views().history().discardPast();
-        long freed = compact(member.engine(), collection, request.targetMegabytes, operation);
+        views.history().discardPast();
+        long freed = compact(engine, collection, request.targetMegabytes, operation);
         return new RawBuilder().put("bytesFreed", Math.max(0, freed)).build();
     }
 

@@ -79,7 +79,7 @@ public final class PipelineOutput implements OutputDestination {
 
     @Override
     public void create(Operation command) {
-        RawDocument unused = create.run(
+        var _ = create.run(
                 CreateRequest.parse(new Fields("create", command.database(), command.request(), Map.of())), command);
     }
 
@@ -100,7 +100,7 @@ public final class PipelineOutput implements OutputDestination {
     @Override
     public void discard(Namespace temporary) {
         Deadline deadline = Deadline.in(clock, OutCollection.CLEAN_UP_MILLIS);
-        boolean unused = collectionWriter.drop(temporary, Operation.ofProcess("drop", "admin", deadline));
+        var _ = collectionWriter.drop(temporary, Operation.ofProcess("drop", "admin", deadline));
     }
 
     @Override

@@ -135,10 +135,7 @@ public final class SnapshotOpener {
 
     /** Returns the command's collation, or the collection's default. */
     public Collation collation(Namespace namespace, Optional<RawDocument> asked) {
-        return collation(member, namespace, asked);
-    }
 
-    public static Collation collation(Member member, Namespace namespace, Optional<RawDocument> asked) {
         if (asked.isPresent()) {
             return Collation.of(asked);
         }

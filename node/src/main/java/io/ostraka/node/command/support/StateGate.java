@@ -9,18 +9,18 @@ import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.member.Member;
 import io.ostraka.node.set.MemberState;
 import io.ostraka.node.set.ReplicaSet;
+import io.ostraka.node.view.Views;
 import org.bson.BsonString;
 
 /**
  * Runs writes only on the primary, and reads on a secondary only if the read preference allows it. Waits for the write
  * concern.
  */
-public record StateGate<R>(Command<R> inner, Member member) implements CommandDecorator<R> {
-    public static Command<?> of(Command<?> command, Member member) {
-        return new StateGate<>(command, member);
+public record StateGate<R>(Command<R> inner, ReplicaSet set, Views views) implements CommandDecorator<R> {
+    public static Command<?> of(Command<?> command, ReplicaSet set, Views views) {
+        return new StateGate<>(command, set, views);
     }
 
     @Override
@@ -33,7 +33,7 @@ public record StateGate<R>(Command<R> inner, Member member) implements CommandDe
             return reply;
         }
         return new WriteConcern(set())
-                .await(member.views().time(), operation)
+                .await(views.time(), operation)
                 .map(error -> new RawBuilder()
                         .elements(reply)
                         .put("writeConcernError", RawDocument.of(error))
@@ -45,10 +45,6 @@ public record StateGate<R>(Command<R> inner, Member member) implements CommandDe
     private boolean writes() {
         return needs().kind() == CommandRequirements.Kind.WRITE
                 || needs().kind() == CommandRequirements.Kind.CONTROL && inTransactions();
-    }
-
-    private ReplicaSet set() {
-        return member.set();
     }
 
     private void checkSecondary(Operation operation) {

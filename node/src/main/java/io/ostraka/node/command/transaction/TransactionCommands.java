@@ -5,13 +5,17 @@ import static io.ostraka.core.error.ErrorCode.UNAUTHORIZED;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.IgnoredOptions;
+import io.ostraka.command.spec.SessionSpecs;
 import io.ostraka.command.transaction.CommitRequests;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.transaction.TransactionEnds;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -29,36 +33,19 @@ import org.bson.BsonTimestamp;
  * largest prepare timestamp.
  */
 public final class TransactionCommands {
-    private final Member member;
+    private final TransactionEnds transactionEnds;
 
-    public TransactionCommands(Member member) {
-        this.member = member;
+    public TransactionCommands(TransactionEnds transactionEnds) {
+        this.transactionEnds = transactionEnds;
     }
 
     public List<Command<?>> all() {
         return List.of(new Commit(), new Abort(), new Prepare());
     }
 
-    private abstract static class End<R> implements Command<R> {
-        private final String name;
-        private final boolean internal;
-
-        End(String name, boolean internal) {
-            this.name = name;
-            this.internal = internal;
-        }
-
-        @Override
-        public final String name() {
-            return name;
-        }
-
-        @Override
-        public final CommandRequirements needs() {
-            return internal
-                    ? CommandRequirements.internal(CommandRequirements.Kind.CONTROL)
-                    : new CommandRequirements(
-                            "none", CommandRequirements.Scope.NONE, true, false, CommandRequirements.Kind.CONTROL);
+    private abstract static class End<R> extends DeclaredCommand<R> {
+        End(CommandSpec<R> spec) {
+            super(spec);
         }
 
         @Override
@@ -70,7 +57,7 @@ public final class TransactionCommands {
         public final RawDocument run(R request, Operation operation) {
             if (operation.options().transaction() != Operation.InTransaction.CONTINUES) {
                 throw INVALID_OPTIONS.because(
-                        "'%s' must be run within a transaction: with lsid, txnNumber and autocommit: false", name);
+                        "'%s' must be run within a transaction: with lsid, txnNumber and autocommit: false", name());
             }
             return end(request, operation);
         }
@@ -80,12 +67,11 @@ public final class TransactionCommands {
 
     private final class Commit extends End<Optional<BsonTimestamp>> {
         Commit() {
-            super("commitTransaction", false);
+            super(SessionSpecs.COMMIT_TRANSACTION.withParser(Commit::parseRequest));
         }
 
-        @Override
-        public Optional<BsonTimestamp> parse(Fields fields) {
-            fields.raw("recoveryToken");
+        private static Optional<BsonTimestamp> parseRequest(Fields fields) {
+            IgnoredOptions.accept(fields, "recoveryToken");
             fields.bool(CommitRequests.CONFIRM_SNAPSHOT, false);
             return fields.timestamp("commitTimestamp");
         }
@@ -95,23 +81,19 @@ public final class TransactionCommands {
             if (time.isPresent()) {
                 checkOfCluster(operation, "commitTimestamp");
             }
-            member.transactionEnds()
-                    .commit(
-                            time,
-                            BsonBoolean.TRUE.equals(operation.request().get(CommitRequests.CONFIRM_SNAPSHOT)),
-                            operation);
+            transactionEnds.commit(
+                    time, BsonBoolean.TRUE.equals(operation.request().get(CommitRequests.CONFIRM_SNAPSHOT)), operation);
             return RawDocument.EMPTY;
         }
     }
 
     private final class Abort extends End<Boolean> {
         Abort() {
-            super("abortTransaction", false);
+            super(SessionSpecs.ABORT_TRANSACTION.withParser(Abort::parseRequest));
         }
 
-        @Override
-        public Boolean parse(Fields fields) {
-            fields.raw("recoveryToken");
+        private static Boolean parseRequest(Fields fields) {
+            IgnoredOptions.accept(fields, "recoveryToken");
             return fields.bool("prepared", false);
         }
 
@@ -120,25 +102,23 @@ public final class TransactionCommands {
             if (decided) {
                 checkOfCluster(operation, "prepared");
             }
-            member.transactionEnds().abort(decided, operation);
+            transactionEnds.abort(decided, operation);
             return RawDocument.EMPTY;
         }
     }
 
     private final class Prepare extends End<Optional<ShardId>> {
         Prepare() {
-            super("prepareTransaction", true);
-        }
-
-        @Override
-        public Optional<ShardId> parse(Fields fields) {
-            return CommitRequests.PrepareRequest.parseCoordinator(fields);
+            super(CommandSpec.internal(
+                    "prepareTransaction",
+                    CommandRequirements.Kind.CONTROL,
+                    CommitRequests.PrepareRequest::parseCoordinator));
         }
 
         @Override
         RawDocument end(Optional<ShardId> coordinator, Operation operation) {
             return new RawBuilder(64)
-                    .put("prepareTimestamp", member.transactionEnds().prepare(coordinator, operation))
+                    .put("prepareTimestamp", transactionEnds.prepare(coordinator, operation))
                     .build();
         }
     }
@@ -152,11 +132,7 @@ public final class TransactionCommands {
     /** Creates an internal command that ends transactions, and so is exempt from admission control. */
     public static <R> Command<R> internal(
             String name, Function<Fields, R> parser, BiFunction<R, Operation, RawDocument> handler) {
-        return new End<>(name, true) {
-            @Override
-            public R parse(Fields fields) {
-                return parser.apply(fields);
-            }
+        return new End<>(CommandSpec.internal(name, CommandRequirements.Kind.CONTROL, parser)) {
 
             @Override
             RawDocument end(R request, Operation operation) {

@@ -11,8 +11,11 @@ import io.ostraka.node.command.support.DocumentCursor;
 import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.crud.Editor;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.member.QueryContexts;
+import io.ostraka.node.placement.PlacementGuard;
+import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.session.StatementRecorder;
+import io.ostraka.node.transaction.Transactions;
 import io.ostraka.node.write.EditOutcome;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
@@ -26,17 +29,30 @@ import java.util.Optional;
  * <pre>{ delete: name, deletes: [ { q, limit: 0|1, hint? }, … ], ordered? }  →  { n, writeErrors? }</pre>
  */
 public final class DeleteCommand extends DeclaredCommand<DeleteRequest> {
-    private final Member member;
+    private final SnapshotOpener reading;
+    private final PlacementGuard guard;
+    private final Editor editor;
+    private final SessionWriter sessions;
+    private final Transactions transactions;
+    private final QueryContexts contexts;
     private final UpdateExecutor changing;
 
-    public DeleteCommand(Member member) {
+    public DeleteCommand(
+            SnapshotOpener reading,
+            UpdateExecutor changing,
+            PlacementGuard guard,
+            Editor editor,
+            SessionWriter sessions,
+            Transactions transactions,
+            QueryContexts contexts) {
         super(CrudSpecs.DELETE);
-        this.member = member;
-        changing = new UpdateExecutor(
-                member.editor(),
-                member::editor,
-                member::context,
-                member.settings().ids());
+        this.reading = reading;
+        this.changing = changing;
+        this.guard = guard;
+        this.editor = editor;
+        this.sessions = sessions;
+        this.transactions = transactions;
+        this.contexts = contexts;
     }
 
     public static FindQuery query(DeleteRequest.Statement statement, Variables variables, Collation collation) {
@@ -46,14 +62,15 @@ public final class DeleteCommand extends DeclaredCommand<DeleteRequest> {
 
     @Override
     public RawDocument run(DeleteRequest request, Operation operation) {
-        Variables variables = Variables.of(request.let(), member.context(new DocumentCursor.Puller(operation)));
+        Variables variables = Variables.of(request.let(), contexts.create(new DocumentCursor.Puller(operation)));
         Namespace namespace = new Namespace(request.database(), request.collection());
-        member.settings().guard().arrive(operation, namespace);
+        guard.arrive(operation, namespace);
         WriteReply.refuseNumbered(
                 operation, request.statements().stream().anyMatch(DeleteRequest.Statement::multi), "limit=0");
         StatementRunner statements = new StatementRunner(DeleteCommand::result, operation);
         statements.run(
-                member,
+                sessions,
+                transactions,
                 request.statements().size(),
                 request.ordered(),
                 (index, recorded) -> one(namespace, request.statements().get(index), variables, recorded, operation),
@@ -67,13 +84,13 @@ public final class DeleteCommand extends DeclaredCommand<DeleteRequest> {
                                         query(
                                                 statement,
                                                 variables,
-                                                SnapshotOpener.collation(member, namespace, statement.collation())),
+                                                reading.collation(namespace, statement.collation())),
                                         operation));
                     }
 
                     @Override
                     public List<EditOutcome> run(List<Editor.One> ones, StatementRecorder recorded) {
-                        return member.editor().together(namespace, ones, recorded, operation);
+                        return editor.together(namespace, ones, recorded, operation);
                     }
                 });
         return statements.answer(false);
@@ -87,7 +104,7 @@ public final class DeleteCommand extends DeclaredCommand<DeleteRequest> {
             Operation operation) {
         return changing.delete(
                 namespace,
-                query(statement, variables, SnapshotOpener.collation(member, namespace, statement.collation())),
+                query(statement, variables, reading.collation(namespace, statement.collation())),
                 statement.multi(),
                 statement.within(),
                 recorded,

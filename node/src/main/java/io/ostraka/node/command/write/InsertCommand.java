@@ -58,7 +58,7 @@ public final class InsertCommand extends DeclaredCommand<InsertRequest> {
             return unpacked(request, buckets.get(), operation);
         }
         return sessions.held(operation, session -> {
-            if (!session.isNumbered()) {
+            if (!session.isRetryable()) {
                 InsertOutcome outcome = inserters
                         .apply(request.bypass())
                         .insert(namespace, request.documents(), request.ordered(), operation);

@@ -8,10 +8,11 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.crud.Editor;
-import io.ostraka.node.member.Member;
 import io.ostraka.node.session.HeldSession;
+import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.session.StatementRecorder;
 import io.ostraka.node.transaction.Transaction;
+import io.ostraka.node.transaction.Transactions;
 import io.ostraka.node.write.EditOutcome;
 import io.ostraka.node.write.WriteError;
 import java.util.ArrayList;
@@ -58,9 +59,15 @@ final class StatementRunner {
     /**
      * Runs the statements. Throws if the operation ends, or if the shard version is stale before anything was written.
      */
-    void run(Member member, int count, boolean ordered, Statement statement, Together together) {
-        transaction = member.transactions().of(operation);
-        boolean unused = member.sessions().held(operation, session -> {
+    void run(
+            SessionWriter sessions,
+            Transactions transactions,
+            int count,
+            boolean ordered,
+            Statement statement,
+            Together together) {
+        transaction = transactions.of(operation);
+        boolean unused = sessions.held(operation, session -> {
             forget();
             return all(session, count, ordered, statement, together);
         });

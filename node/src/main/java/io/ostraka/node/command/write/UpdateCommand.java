@@ -12,14 +12,18 @@ import io.ostraka.node.command.support.DocumentCursor;
 import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.crud.Editor;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.member.QueryContexts;
+import io.ostraka.node.placement.PlacementGuard;
+import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.session.StatementRecorder;
+import io.ostraka.node.transaction.Transactions;
 import io.ostraka.node.write.EditOutcome;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.plan.FindQuery;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * {@code update}: changes documents that match.
@@ -30,17 +34,30 @@ import java.util.Optional;
  * </pre>
  */
 public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
-    private final Member member;
+    private final SnapshotOpener reading;
+    private final PlacementGuard guard;
+    private final Function<Bypass, Editor> editors;
+    private final SessionWriter sessions;
+    private final Transactions transactions;
+    private final QueryContexts contexts;
     private final UpdateExecutor changing;
 
-    public UpdateCommand(Member member) {
+    public UpdateCommand(
+            SnapshotOpener reading,
+            UpdateExecutor changing,
+            PlacementGuard guard,
+            Function<Bypass, Editor> editors,
+            SessionWriter sessions,
+            Transactions transactions,
+            QueryContexts contexts) {
         super(CrudSpecs.UPDATE);
-        this.member = member;
-        changing = new UpdateExecutor(
-                member.editor(),
-                member::editor,
-                member::context,
-                member.settings().ids());
+        this.reading = reading;
+        this.changing = changing;
+        this.guard = guard;
+        this.editors = editors;
+        this.sessions = sessions;
+        this.transactions = transactions;
+        this.contexts = contexts;
     }
 
     public static FindQuery query(UpdateRequest.Statement statement, Variables variables, Collation collation) {
@@ -51,14 +68,15 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
 
     @Override
     public RawDocument run(UpdateRequest request, Operation operation) {
-        Variables variables = Variables.of(request.let(), member.context(new DocumentCursor.Puller(operation)));
+        Variables variables = Variables.of(request.let(), contexts.create(new DocumentCursor.Puller(operation)));
         Namespace namespace = new Namespace(request.database(), request.collection());
-        member.settings().guard().arrive(operation, namespace);
+        guard.arrive(operation, namespace);
         WriteReply.refuseNumbered(
                 operation, request.statements().stream().anyMatch(UpdateRequest.Statement::multi), "multi=true");
         StatementRunner statements = new StatementRunner(UpdateCommand::result, operation);
         statements.run(
-                member,
+                sessions,
+                transactions,
                 request.statements().size(),
                 request.ordered(),
                 (index, recorded) -> one(
@@ -72,7 +90,7 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
 
                     @Override
                     public List<EditOutcome> run(List<Editor.One> ones, StatementRecorder recorded) {
-                        return member.editor(request.bypass()).together(namespace, ones, recorded, operation);
+                        return editors.apply(request.bypass()).together(namespace, ones, recorded, operation);
                     }
                 });
         return statements.answer(true);
@@ -90,7 +108,7 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
                 && statement.within().isEmpty();
         return plain
                 ? Optional.of(changing.update(
-                        query(statement, variables, SnapshotOpener.collation(member, namespace, statement.collation())),
+                        query(statement, variables, reading.collation(namespace, statement.collation())),
                         statement.update(),
                         statement.arrayFilters(),
                         variables,
@@ -114,7 +132,7 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
                 .orElse(shared);
         return changing.update(
                 namespace,
-                query(statement, variables, SnapshotOpener.collation(member, namespace, statement.collation())),
+                query(statement, variables, reading.collation(namespace, statement.collation())),
                 statement.update(),
                 statement.arrayFilters(),
                 variables,

@@ -9,7 +9,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Counts the transactions of a router's clients. Thread-safe. */
 @NullMarked
-final class TransactionCounters {
+final class RouterTransactionCounters {
     enum CommitType {
         NO_SHARDS("noShards"),
         SINGLE_SHARD("singleShard"),
