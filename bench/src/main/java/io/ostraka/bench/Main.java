@@ -9,6 +9,8 @@ import io.ostraka.bench.moves.ReshardBench;
 import io.ostraka.bench.replication.ReplicationBench;
 import io.ostraka.bench.scale.ScaleBench;
 import io.ostraka.bench.stream.StreamLatency;
+import io.ostraka.bench.transactions.HedgingBench;
+import io.ostraka.bench.transactions.TransactionBench;
 import java.util.Arrays;
 
 /** {@code ./ostraka bench}. */
@@ -20,6 +22,8 @@ public final class Main {
                    ostraka bench reshard [MB]           a collection gets another key and back, under a writer
                    ostraka bench moves [MEMBERS [PART]] a chunk of 128 MB to and fro, and splits; members of each shard
                    ostraka bench drain [MB]             a shard that holds everything, much of it one chunk, is removed
+                   ostraka bench transactions DIR [WARM_UP [WORKLOAD ...]]  transfers and ordered inserts beside the MongoDB in DIR
+                   ostraka bench hedging               read p99 with one slow secondary
                    ostraka bench streams [INSERTS]      how soon change streams tell of a write
                    ostraka bench micro [JMH OPTION ...] JMH over the hot parts; -l lists them
                    ostraka bench routing-memory         heap of a routing table of a million chunks
@@ -42,6 +46,8 @@ public final class Main {
             case "streams" -> StreamLatency.run(rest.length == 0 ? 500 : Integer.parseInt(rest[0]));
             case "micro" -> org.openjdk.jmh.Main.main(rest);
             case "routing-memory" -> RoutingMemory.run();
+            case "transactions" -> TransactionBench.run(Arrays.asList(rest));
+            case "hedging" -> HedgingBench.run();
             case "scale" -> ScaleBench.run();
             default -> System.out.print(HELP);
         }

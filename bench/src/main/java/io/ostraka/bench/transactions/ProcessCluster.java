@@ -1,0 +1,124 @@
+package io.ostraka.bench.transactions;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
+
+/** A config server, shards and a router of Ostraka or MongoDB, each in its own process on loopback. */
+@NullMarked
+final class ProcessCluster implements AutoCloseable {
+    private final Optional<Path> installation;
+    private final Path directory = Files.createTempDirectory("ostraka-bench");
+    private final List<Process> processes = new ArrayList<>();
+    private final List<MongoClient> clients = new ArrayList<>();
+    private final List<MongoClient> shardMembers = new ArrayList<>();
+
+    /** Uses a directory with {@code mongod} and {@code mongos}, an {@code ostraka} launcher, or else this build. */
+    ProcessCluster(Optional<Path> installation) throws IOException {
+        this.installation = installation;
+    }
+
+    /** Starts the processes and returns a client of the router. */
+    MongoClient start(int shards, int members, String... shardOptions) throws IOException {
+        String config = startReplicaSet("cfg", 1, List.of("--configsvr"));
+        shardMembers.clear();
+        MongoClient router = connect(spawn("mongos", List.of("--configdb", config)) + "/?");
+        for (int i = 0; i < shards; i++) {
+            admin(
+                    router,
+                    "{addShard: '"
+                            + startReplicaSet(
+                                    "shard" + i,
+                                    members,
+                                    Stream.concat(Stream.of("--shardsvr"), Stream.of(shardOptions))
+                                            .toList())
+                            + "'}");
+        }
+        admin(router, "{balancerStop: 1}");
+        return router;
+    }
+
+    List<MongoClient> shardMembers() {
+        return shardMembers;
+    }
+
+    long cpuNanos() {
+        return processes.stream()
+                .mapToLong(process ->
+                        process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
+                .sum();
+    }
+
+    static Document admin(MongoClient client, String command) {
+        return client.getDatabase("admin").runCommand(Document.parse(command));
+    }
+
+    private String startReplicaSet(String name, int size, List<String> role) throws IOException {
+        List<String> hosts = new ArrayList<>();
+        List<String> members = new ArrayList<>();
+        for (int i = 0; i < size; i++) {
+            List<String> options = new ArrayList<>(role);
+            options.addAll(List.of(
+                    "--replSet",
+                    name,
+                    "--dbpath",
+                    Files.createDirectory(directory.resolve(name + "-" + i)).toString(),
+                    "--oplogSize",
+                    "990"));
+            hosts.add(spawn("mongod", options));
+            members.add("{_id: " + i + ", host: '" + hosts.getLast() + "'}");
+            shardMembers.add(connect(hosts.getLast() + "/?directConnection=true&"));
+            admin(shardMembers.getLast(), "{ping: 1}");
+        }
+        admin(shardMembers.getLast(), "{replSetInitiate: {_id: '" + name + "', members: " + members + "}}");
+        admin(connect(String.join(",", hosts) + "/?replicaSet=" + name + "&"), "{ping: 1}");
+        return name + "/" + String.join(",", hosts);
+    }
+
+    private MongoClient connect(String prefix) {
+        clients.add(MongoClients.create("mongodb://" + prefix + "serverSelectionTimeoutMS=120000"));
+        return clients.getLast();
+    }
+
+    private String spawn(String program, List<String> options) throws IOException {
+        int port;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
+        List<String> command = new ArrayList<>(installation
+                .map(path -> Files.isDirectory(path)
+                        ? List.of(path.resolve(program).toString())
+                        : List.of(path.toString(), program))
+                .orElseGet(() -> List.of(System.getProperty("ostraka.launcher", "./ostraka"), program)));
+        command.addAll(List.of("--port", Integer.toString(port), "--bind_ip", "127.0.0.1"));
+        command.addAll(options);
+        processes.add(new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve(port + ".log").toFile())
+                .start());
+        return "127.0.0.1:" + port;
+    }
+
+    @Override
+    public void close() throws IOException {
+        clients.forEach(MongoClient::close);
+        processes.forEach(process -> process.destroyForcibly().onExit().join());
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}
