@@ -23,7 +23,7 @@ final class TransactionFamily implements Family {
 
     @Override
     public int weight() {
-        return 15;
+        return 3;
     }
 
     @Override
@@ -98,6 +98,12 @@ final class TransactionFamily implements Family {
         BsonInt64 txnNumber = new BsonInt64(number.incrementAndGet());
         BsonArray replies = new BsonArray();
         for (BsonValue value : command.getArray("statements", new BsonArray())) {
+            // MongoDB still runs statements on other shards after a write error; see docs/differences.md.
+            if (!replies.isEmpty()
+                    && replies.getLast().asDocument().containsKey("writeErrors")
+                    && !value.asDocument().containsKey("$db")) {
+                continue;
+            }
             BsonDocument statement = value.asDocument()
                     .clone()
                     .append("lsid", session)
