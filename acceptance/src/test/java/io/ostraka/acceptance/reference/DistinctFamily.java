@@ -44,10 +44,9 @@ final class DistinctFamily implements Family {
     /** With an index, MongoDB returns the keys of missing fields and empty arrays, and unwraps nested arrays. */
     @Override
     public Optional<Equivalent> equivalent(Case input) {
+        BsonDocument scan = input.commands().getFirst().clone().append("hint", Draw.document("{$natural: 1}"));
         return input.setup().stream().anyMatch(command -> command.containsKey("createIndexes"))
-                ? Optional.of(new Equivalent(
-                        "distinct on an indexed field",
-                        new Case(List.of(), input.data(), input.commands(), input.traits())))
+                ? Optional.of(new Equivalent("distinct on an indexed field", input.withCommands(List.of(scan))))
                 : Optional.empty();
     }
 }
