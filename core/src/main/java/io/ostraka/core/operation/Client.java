@@ -9,6 +9,17 @@ import java.util.Optional;
  * @param metadata the {@code client} document of its handshake
  * @param ofCluster whether it authenticated as a member of this cluster
  */
-public record Client(long connectionId, String remote, Optional<RawDocument> metadata, User user, boolean ofCluster) {
+public record Client(
+        long connectionId,
+        String remote,
+        Optional<RawDocument> metadata,
+        User user,
+        boolean ofCluster,
+        Connection connection) {
     public static final Client INTERNAL = new Client(0, "internal", Optional.empty(), User.CLUSTER, true);
+
+    /** Creates a client that has no socket. */
+    public Client(long connectionId, String remote, Optional<RawDocument> metadata, User user, boolean ofCluster) {
+        this(connectionId, remote, metadata, user, ofCluster, new Connection());
+    }
 }

@@ -42,7 +42,8 @@ public record ProcessSettings(
         BsonDocument shown,
         StartParameters parameters,
         Clock clock,
-        Ids ids) {
+        Ids ids,
+        SecuritySettings security) {
     /** The key of a cluster that was given none: who reaches the port may act as a member, as without a key file in MongoDB. */
     public static final ClusterKey OPEN_KEY = ClusterKey.of("open cluster");
 
@@ -57,6 +58,57 @@ public record ProcessSettings(
     public ProcessSettings {
         bindIps = List.copyOf(bindIps);
         arguments = List.copyOf(arguments);
+        key = security.key().orElse(key);
+    }
+
+    /** Creates settings without access control or TLS. */
+    public ProcessSettings(
+            List<String> bindIps,
+            int port,
+            ClusterKey key,
+            Optional<Network> network,
+            Limits limits,
+            SlowSettings slow,
+            RecentLog log,
+            ProcessHooks hooks,
+            List<String> arguments,
+            BsonDocument shown,
+            StartParameters parameters,
+            Clock clock,
+            Ids ids) {
+        this(
+                bindIps,
+                port,
+                key,
+                network,
+                limits,
+                slow,
+                log,
+                hooks,
+                arguments,
+                shown,
+                parameters,
+                clock,
+                ids,
+                SecuritySettings.NONE);
+    }
+
+    public ProcessSettings withSecurity(SecuritySettings replacement) {
+        return new ProcessSettings(
+                bindIps,
+                port,
+                key,
+                network,
+                limits,
+                slow,
+                log,
+                hooks,
+                arguments,
+                shown,
+                parameters,
+                clock,
+                ids,
+                replacement);
     }
 
     /** How others reach this process when it listens on a port. */

@@ -9,6 +9,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Client;
+import io.ostraka.core.operation.Connection;
 import io.ostraka.core.operation.User;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.message.Compressor;
@@ -65,7 +66,13 @@ final class ServerConnection {
         this.counters = server.counters();
         this.handshake = handshake;
         this.atOnce = new Semaphore(requestsAtOnce);
-        client = new Client(number, link.remote(), Optional.empty(), User.NOBODY, false);
+        client = new Client(
+                number,
+                link.remote(),
+                Optional.empty(),
+                User.NOBODY,
+                false,
+                new Connection(link.remoteAddress(), link.localAddress()));
     }
 
     Client client() {
@@ -216,7 +223,13 @@ final class ServerConnection {
         try {
             RawDocument answer = hands.answer(msg.message().body());
             if (hands.proven()) {
-                client = new Client(client.connectionId(), client.remote(), Optional.empty(), User.CLUSTER, true);
+                client = new Client(
+                        client.connectionId(),
+                        client.remote(),
+                        Optional.empty(),
+                        User.CLUSTER,
+                        true,
+                        client.connection());
             }
             send(FrameEncoder.encode(reply(msg.requestId(), answer)));
             return true;
@@ -342,7 +355,8 @@ final class ServerConnection {
                     client.remote(),
                     Optional.of(RawDocument.of(metadata)),
                     client.user(),
-                    client.ofCluster());
+                    client.ofCluster(),
+                    client.connection());
             LOG.atInfo()
                     .addKeyValue("id", 51800)
                     .addKeyValue("remote", client.remote())

@@ -2,6 +2,8 @@ package io.ostraka.wire.transport;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -46,6 +48,16 @@ public interface Link extends Closeable {
 
     /** The other end, as host and port. */
     String remote();
+
+    /** Returns the other end's IP address, or empty if the link has no socket. */
+    default Optional<InetAddress> remoteAddress() {
+        return Optional.empty();
+    }
+
+    /** Returns this end's IP address, or empty if the link has no socket. */
+    default Optional<InetAddress> localAddress() {
+        return Optional.empty();
+    }
 
     /**
      * Since when a frame is being sent, on the monotonic clock; 0 when none is. Whoever watches for slow readers

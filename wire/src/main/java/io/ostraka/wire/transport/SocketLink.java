@@ -6,9 +6,11 @@ import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -183,6 +185,16 @@ final class SocketLink implements Link {
     @Override
     public String remote() {
         return remote;
+    }
+
+    @Override
+    public Optional<InetAddress> remoteAddress() {
+        return Optional.of(socket.getInetAddress());
+    }
+
+    @Override
+    public Optional<InetAddress> localAddress() {
+        return Optional.of(socket.getLocalAddress());
     }
 
     @Override
