@@ -35,7 +35,7 @@ public record Growth(
     private static final String SHARD_PREFIX = "shard";
     private static final int MAX_PERIODS = 32;
     private static final int MIN_INSERTS_PER_SHARD_AND_PERIOD = 25;
-    private static final int MAX_CHUNKS_PER_SHARD = 32;
+    private static final int MAX_CHUNKS_PER_SHARD = 16;
     private static final int MAX_CHUNKS = 1024;
     private static final int MIN_DOCUMENTS_PER_CHUNK = 8;
     private static final int MIN_BURST = 20;

@@ -1,5 +1,6 @@
 package io.ostraka.lab.verify;
 
+import java.util.Objects;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
@@ -52,7 +53,7 @@ public final class Verifier {
     private static final int MEGABYTE = 1 << 20;
     private static final int MAX_DOCUMENT_BYTES = 15 * MEGABYTE;
     private static final int MAX_REPLAYED = 2_000;
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50); private static final Duration TOP_CHUNK_TIMEOUT = Duration.ofSeconds(1); private static final int BATCHES_PER_CHUNK = 5;
     private static final Duration BALANCE_TIMEOUT = Duration.ofMinutes(2);
 
     private final Analysis analysis;
@@ -80,7 +81,7 @@ public final class Verifier {
         ClusterSettings settings = ClusterSettings.DEFAULT
                 .withShards(analysis.scenario().shards())
                 .withChunkMegabytes(chunkMegabytes)
-                .withBalancerIdle(POLL_INTERVAL)
+                .withBalancerIdle(BALANCE_TIMEOUT)
                 .withOrphanDelay(Duration.ZERO);
         try (EmbeddedCluster cluster = EmbeddedCluster.start(settings);
                 MongoClient client = MongoClients.create(cluster.connectionString())) {
@@ -119,11 +120,10 @@ public final class Verifier {
         int loaded = 0;
         for (int period = 0; period <= periods; period++) {
             int end = Growth.periodStart(period, periods, documents.size());
-            insert(documents.subList(loaded, end), scale);
+            if (period > 0 && candidate.measures().values().monotonicity().equals("rising")) { insertSlowly(documents.subList(loaded, end), scale); } else { insert(documents.subList(loaded, end), scale); }
             loaded = end;
-            admin(new Document("balancerStart", 1));
-            await(() ->
-                    admin(new Document("balancerCollectionStatus", NAMESPACE)).getBoolean("balancerCompliant"));
+            await(() -> { admin(new Document("balancerStart", 1)); // Also wakes an idle balancer.
+return admin(new Document("balancerCollectionStatus", NAMESPACE)).getBoolean("balancerCompliant"); });
             progress.update("Verifying " + candidate.name(), period, periods);
         }
         admin(new Document("balancerStop", 1));
@@ -131,7 +131,23 @@ public final class Verifier {
                 .allMatch(shard -> shard.get("numOrphanedDocs", Number.class).longValue() == 0));
     }
 
-    private void insert(List<SampledDocument> documents, double scale) {
+    /** Gives the top chunk time to move after each split, as it has when chunks are of full size. */
+private void insertSlowly(List<SampledDocument> documents, double scale) {
+Sample sample = analysis.data().sample();
+int batch = (int) Math.max(1, growth.chunkBytes() * sample.documents().size() / sample.bytes() / BATCHES_PER_CHUNK);
+Document top = topChunk();
+for (int from = 0; from < documents.size(); from += batch) {
+insert(documents.subList(from, Math.min(documents.size(), from + batch)), scale);
+Clock.SYSTEM.pause(POLL_INTERVAL.toNanos());
+if (!Objects.equals(topChunk().get("min"), top.get("min"))) {
+String owner = top.getString("shard");
+poll(() -> !topChunk().getString("shard").equals(owner), TOP_CHUNK_TIMEOUT);
+top = topChunk();
+}}}
+
+private Document topChunk() { return Objects.requireNonNull(client.getDatabase("config").getCollection("chunks").find(new Document("max", candidate.key().highestBound())).first()); }
+
+private void insert(List<SampledDocument> documents, double scale) {
         MongoCollection<BsonDocument> collection =
                 client.getDatabase(DATABASE).getCollection(COLLECTION, BsonDocument.class);
         List<BsonDocument> batch = new ArrayList<>();
@@ -156,13 +172,12 @@ public final class Verifier {
         }
     }
 
-    private void await(BooleanSupplier condition) {
-        long deadline = Clock.SYSTEM.nanos() + BALANCE_TIMEOUT.toNanos();
-        while (!timedOut && !condition.getAsBoolean()) {
-            Clock.SYSTEM.pause(POLL_INTERVAL.toNanos());
-            timedOut = Clock.SYSTEM.nanos() - deadline > 0;
-        }
-    }
+private void await(BooleanSupplier condition) { timedOut = timedOut || !poll(condition, BALANCE_TIMEOUT); }
+
+private static boolean poll(BooleanSupplier condition, Duration timeout) {
+long deadline = Clock.SYSTEM.nanos() + timeout.toNanos();
+while (!condition.getAsBoolean()) { if (Clock.SYSTEM.nanos() - deadline > 0) { return false; } Clock.SYSTEM.pause(POLL_INTERVAL.toNanos()); }
+return true; }
 
     private Verification measure() {
         int shards = analysis.scenario().shards();
