@@ -50,6 +50,7 @@ final class CandidateGenerator {
                 .limit(2)
                 .forEach(date -> generator.add(List.of(date.path()), RANGED));
         sample.unusablePaths().keySet().stream()
+                .sorted(Comparator.comparingInt(path -> -usage.count(path)))
                 .limit(MAX_ARRAYS_LISTED)
                 .forEach(path -> generator.add(List.of(path), RANGED));
         return generator.keys;
@@ -78,7 +79,10 @@ final class CandidateGenerator {
     private Set<String> leadingFields(CollectionInfo collection, FieldUsage usage, Optional<FieldPath> tenant) {
         Set<String> fields = new LinkedHashSet<>();
         tenant.ifPresent(path -> fields.add(path.text()));
-        usage.fields().stream().limit(MAX_QUERIED_FIELDS).forEach(fields::add);
+        usage.fields().stream()
+                .filter(profiles::containsKey)
+                .limit(MAX_QUERIED_FIELDS)
+                .forEach(fields::add);
         Set<String> indexed = collection.indexes().stream()
                 .map(index -> index.getDocument("key").getFirstKey())
                 .collect(Collectors.toSet());

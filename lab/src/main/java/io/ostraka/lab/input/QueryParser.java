@@ -2,21 +2,18 @@ package io.ostraka.lab.input;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.path.FieldPath;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.Query;
+import io.ostraka.query.analysis.AssignedPaths;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
-import io.ostraka.query.filter.FilterBounds;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.run.QueryLimits;
 import io.ostraka.query.run.RunContext;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -85,7 +82,7 @@ final class QueryParser {
                 sortFields,
                 collation,
                 variables,
-                modifiedPaths(first(statement, "u", "updateMods", "update"), filter),
+                AssignedPaths.of(first(statement, "u", "updateMods", "update"), filter),
                 BsonBoolean.TRUE.equals(statement.get("multi")) && BsonBoolean.TRUE.equals(statement.get("upsert"))));
     }
 
@@ -108,37 +105,6 @@ final class QueryParser {
                 .filter(value -> !value.isNull())
                 .findFirst()
                 .orElseGet(BsonDocument::new);
-    }
-
-    private static List<FieldPath> modifiedPaths(BsonValue update, Filter filter) {
-        List<FieldPath> paths = new ArrayList<>();
-        for (BsonValue step : elements(update)) {
-            step.asDocument().forEach((operator, argument) -> {
-                if (operator.equals("$unset") && !argument.isDocument()) {
-                    elements(argument)
-                            .forEach(name ->
-                                    paths.add(FieldPath.of(name.asString().getValue())));
-                } else if (operator.startsWith("$")
-                        && !operator.equals("$setOnInsert")
-                        && !operator.equals("$project")
-                        && argument.isDocument()) {
-                    Map<FieldPath, BsonValue> matched = FilterBounds.equalities(filter);
-                    argument.asDocument().forEach((name, value) -> {
-                        FieldPath path = FieldPath.of(name);
-                        boolean unchanged =
-                                name.equals("_id") || (operator.equals("$set") && value.equals(matched.get(path)));
-                        if (!unchanged) {
-                            paths.add(path);
-                        }
-                    });
-                }
-            });
-        }
-        return paths;
-    }
-
-    private static List<BsonValue> elements(BsonValue value) {
-        return value.isArray() ? value.asArray() : List.of(value);
     }
 
     private static String shape(BsonValue value) {

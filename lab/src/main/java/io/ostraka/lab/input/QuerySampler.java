@@ -42,6 +42,7 @@ public final class QuerySampler {
 
     private Reservoir<Query> reservoir = new Reservoir<>(MAX_QUERIES, MAX_BYTES);
     private long records;
+    private long accepted;
     private long otherCollections;
     private long incomplete;
     private long fastestMillis = Long.MAX_VALUE;
@@ -59,7 +60,7 @@ public final class QuerySampler {
         } else if (record.isString("cmdName")) {
             addCommand(text(record, "cmdName"), text(record, "ns"), record.getDocument("cmd"), false);
         } else if (record.containsKey("command") || (record.isString("op") && record.isString("ns"))) {
-            addOperation(record, text(record, "op"), false);
+            addOperation(record, typeOf(record, "op"), false);
         } else if (!commandName(record).isEmpty()) {
             addCommand(commandName(record), "", record, false);
         } else if (Collections.disjoint(record.keySet(), OTHER_COMMAND_FIELDS)) {
@@ -71,7 +72,7 @@ public final class QuerySampler {
 
     private void addLogEntry(BsonDocument entry) {
         BsonDocument operation = entry.getDocument("attr");
-        String type = text(operation, "type");
+        String type = typeOf(operation, "type");
         if (isStatement(type)) {
             if (loggedStatements.size() < MAX_CONNECTIONS) {
                 loggedStatements.add(text(entry, "ctx"));
@@ -84,6 +85,15 @@ public final class QuerySampler {
                 operation,
                 type,
                 entry.getDocument("truncated", new BsonDocument()).containsKey("command"));
+    }
+
+    /** Returns an operation's type. MongoDB does not label the statements of a {@code bulkWrite} by their kind. */
+    private static String typeOf(BsonDocument operation, String field) {
+        if (operation.get("command") instanceof BsonDocument command
+                && (command.isNumber("update") || command.isNumber("delete"))) {
+            return command.isNumber("update") ? "update" : "remove";
+        }
+        return text(operation, field);
     }
 
     private static boolean isStatement(String type) {
@@ -103,7 +113,7 @@ public final class QuerySampler {
         BsonDocument command =
                 logged instanceof BsonString string ? ShellJson.parse(string.getValue()) : logged.asDocument();
         String namespace = text(operation, "ns");
-        long before = total();
+        long before = accepted;
         if (command.containsKey("$truncated")) {
             incomplete += selects(namespace) ? 1 : 0;
         } else if (isStatement(type) && (command.containsKey("q") || command.containsKey("filter"))) {
@@ -114,7 +124,7 @@ public final class QuerySampler {
                     (name.equals("update") || name.equals("delete")) && !command.containsKey(name + "s");
             addCommand(name, namespace, command, truncated || withoutStatements);
         }
-        if (total() != before
+        if (accepted > before
                 && operation.get("durationMillis", operation.get("millis")) instanceof BsonNumber millis) {
             fastestMillis = Math.min(fastestMillis, millis.longValue());
         }
@@ -158,6 +168,7 @@ public final class QuerySampler {
             QueryParser.parse(name, statement, command.getDocument("let", new BsonDocument()))
                     .ifPresent(query ->
                             reservoir.add(query, RawDocument.of(statement).size()));
+            accepted++;
         }
     }
 
@@ -203,11 +214,12 @@ public final class QuerySampler {
                             + " ms. Unless every operation was recorded, this sample is biased against fast queries; configureQueryAnalyzer samples without that bias.");
         }
         if (incomplete > 0) {
-            diagnostics.note(
-                    "Left out " + Formats.count(incomplete) + " operations that the server logged incompletely.");
+            diagnostics.note("Operations left out because the server logged them incompletely: "
+                    + Formats.count(incomplete) + ".");
         }
         if (otherCollections > 0) {
-            diagnostics.note("Ignored " + Formats.count(otherCollections) + " queries on other collections.");
+            diagnostics.note(
+                    "Queries ignored because they use other collections: " + Formats.count(otherCollections) + ".");
         }
         return reservoir.values();
     }

@@ -2,6 +2,7 @@ package io.ostraka.lab.model;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.analysis.AssignedPaths;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
 import java.util.List;
@@ -36,6 +37,6 @@ public record Query(
     }
 
     public boolean modifies(FieldPath field) {
-        return modified.stream().anyMatch(path -> path.isPrefixOf(field) || field.isPrefixOf(path));
+        return AssignedPaths.includes(modified, field);
     }
 }

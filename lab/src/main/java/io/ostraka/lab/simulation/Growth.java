@@ -15,7 +15,8 @@ import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The result of distributing the older half of the sample evenly and then inserting the newer half.
+ * The result of distributing the older half of the sample evenly and then inserting the newer half. Chunks
+ * split as they fill, and the balancer runs after each period.
  *
  * @param initialSplits the bounds between the shards' first ranges
  * @param chunkBytes the chunk size, scaled to the sample
@@ -72,7 +73,6 @@ public record Growth(
         for (int period = 0; period < periods; period++) {
             int from = periodStart(period, periods, count);
             int to = periodStart(period + 1, periods, count);
-            // One table serves the whole period: a hot spot that hops between shards must not look like even load.
             RoutingTable table = collection.table();
             int[] inPeriod = new int[scenario.shards()];
             int[] inBurst = new int[scenario.shards()];

@@ -32,8 +32,6 @@ import org.jspecify.annotations.NullMarked;
 /** The chunks of a collection that holds a growing prefix of the sample. Sizes are in bytes of the sample. */
 @NullMarked
 final class SimulatedCollection {
-    /** As on a shard, a chunk's key is rising if this share of its inserts set a new maximum. */
-    private static final double RISING_SHARE = 0.8;
 
     private static final class ChunkState {
         private final byte[] min;
@@ -43,9 +41,6 @@ final class SimulatedCollection {
         private long bytes;
         private long splitAtBytes;
         private boolean jumbo;
-        private int inserts;
-        private int risingInserts;
-        private int greatestGroup = -1;
 
         ChunkState(byte[] min, int firstRank, int endRank, int shard) {
             this.min = min;
@@ -103,11 +98,7 @@ final class SimulatedCollection {
         ChunkState chunk = chunkOf(keys.keyOf(document));
         chunk.bytes += sample.get(document).bytes();
         insertedBytes += sample.get(document).bytes();
-        chunk.inserts++;
-        if (keys.groupOf(document) > chunk.greatestGroup) {
-            chunk.greatestGroup = keys.groupOf(document);
-            chunk.risingInserts++;
-        }
+
         splitIfFull(chunk);
     }
 
@@ -116,26 +107,13 @@ final class SimulatedCollection {
             return;
         }
         long perPart = Math.max(1, chunkBytes / 2 / (insertedBytes / inserted));
-        List<Integer> points = new ArrayList<>(splitPoints(chunk, perPart));
+        List<Integer> points = splitPoints(chunk, perPart);
         if (points.isEmpty()) {
             chunk.jumbo = documentsIn(chunk).count() >= 2 * perPart;
             chunk.splitAtBytes = chunk.bytes + chunk.bytes / 5;
             return;
         }
-        boolean top = chunk.endRank == keys.size()
-                && chunk.inserts > 0
-                && chunk.risingInserts >= RISING_SHARE * chunk.inserts;
-        if (top && chunk.greatestGroup > keys.groupOf(points.getLast())) {
-            points.add(keys.documentAt(keys.firstRank(chunk.greatestGroup)));
-        }
         splitAt(chunk, points);
-        if (top) {
-            ClusterState state = state();
-            ChunkState last = chunkOf(key.highest());
-            BalancerPolicy.topChunkRecipient(
-                            state, state.collections().getFirst(), new KeyRange(last.min, key.highest()))
-                    .ifPresent(to -> move(last, to));
-        }
     }
 
     private List<Integer> splitPoints(ChunkState chunk, long perPart) {
@@ -166,9 +144,6 @@ final class SimulatedCollection {
         chunk.splitAtBytes = chunkBytes;
         chunk.jumbo = chunk.bytes > chunkBytes
                 && documentsIn(chunk).map(keys::groupOf).distinct().count() == 1;
-        chunk.inserts = 0;
-        chunk.risingInserts = 0;
-        chunk.greatestGroup = -1;
     }
 
     /** Runs balancer rounds until none is needed. A chunk moves at most once, so uneven chunks cannot oscillate. */

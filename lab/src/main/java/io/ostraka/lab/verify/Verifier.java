@@ -1,6 +1,5 @@
 package io.ostraka.lab.verify;
 
-import java.util.Objects;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
@@ -52,8 +51,10 @@ public final class Verifier {
     private static final int PADDING_OVERHEAD = PADDING.length() + 7;
     private static final int MEGABYTE = 1 << 20;
     private static final int MAX_DOCUMENT_BYTES = 15 * MEGABYTE;
-    private static final int MAX_REPLAYED = 2_000;
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(50); private static final Duration TOP_CHUNK_TIMEOUT = Duration.ofSeconds(1); private static final int BATCHES_PER_CHUNK = 5;
+    private static final int MAX_REPLAYED = 1_000;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration SPLIT_DELAY = Duration.ofSeconds(1);
+
     private static final Duration BALANCE_TIMEOUT = Duration.ofMinutes(2);
 
     private final Analysis analysis;
@@ -120,34 +121,25 @@ public final class Verifier {
         int loaded = 0;
         for (int period = 0; period <= periods; period++) {
             int end = Growth.periodStart(period, periods, documents.size());
-            if (period > 0 && candidate.measures().values().monotonicity().equals("rising")) { insertSlowly(documents.subList(loaded, end), scale); } else { insert(documents.subList(loaded, end), scale); }
+            insert(documents.subList(loaded, end), scale);
             loaded = end;
-            await(() -> { admin(new Document("balancerStart", 1)); // Also wakes an idle balancer.
-return admin(new Document("balancerCollectionStatus", NAMESPACE)).getBoolean("balancerCompliant"); });
+            if (candidate.measures().values().monotonicity().equals("rising")) {
+                // A late split would move the top chunk, or not, depending on a race with the balancer.
+                Clock.SYSTEM.pause(SPLIT_DELAY.toNanos());
+            }
+            await(() -> {
+                admin(new Document("balancerStart", 1)); // Also wakes an idle balancer.
+                return admin(new Document("balancerCollectionStatus", NAMESPACE))
+                        .getBoolean("balancerCompliant");
+            });
+            admin(new Document("balancerStop", 1));
             progress.update("Verifying " + candidate.name(), period, periods);
         }
-        admin(new Document("balancerStop", 1));
         await(() -> distribution().stream()
                 .allMatch(shard -> shard.get("numOrphanedDocs", Number.class).longValue() == 0));
     }
 
-    /** Gives the top chunk time to move after each split, as it has when chunks are of full size. */
-private void insertSlowly(List<SampledDocument> documents, double scale) {
-Sample sample = analysis.data().sample();
-int batch = (int) Math.max(1, growth.chunkBytes() * sample.documents().size() / sample.bytes() / BATCHES_PER_CHUNK);
-Document top = topChunk();
-for (int from = 0; from < documents.size(); from += batch) {
-insert(documents.subList(from, Math.min(documents.size(), from + batch)), scale);
-Clock.SYSTEM.pause(POLL_INTERVAL.toNanos());
-if (!Objects.equals(topChunk().get("min"), top.get("min"))) {
-String owner = top.getString("shard");
-poll(() -> !topChunk().getString("shard").equals(owner), TOP_CHUNK_TIMEOUT);
-top = topChunk();
-}}}
-
-private Document topChunk() { return Objects.requireNonNull(client.getDatabase("config").getCollection("chunks").find(new Document("max", candidate.key().highestBound())).first()); }
-
-private void insert(List<SampledDocument> documents, double scale) {
+    private void insert(List<SampledDocument> documents, double scale) {
         MongoCollection<BsonDocument> collection =
                 client.getDatabase(DATABASE).getCollection(COLLECTION, BsonDocument.class);
         List<BsonDocument> batch = new ArrayList<>();
@@ -172,12 +164,20 @@ private void insert(List<SampledDocument> documents, double scale) {
         }
     }
 
-private void await(BooleanSupplier condition) { timedOut = timedOut || !poll(condition, BALANCE_TIMEOUT); }
+    private void await(BooleanSupplier condition) {
+        timedOut = timedOut || !poll(condition, BALANCE_TIMEOUT);
+    }
 
-private static boolean poll(BooleanSupplier condition, Duration timeout) {
-long deadline = Clock.SYSTEM.nanos() + timeout.toNanos();
-while (!condition.getAsBoolean()) { if (Clock.SYSTEM.nanos() - deadline > 0) { return false; } Clock.SYSTEM.pause(POLL_INTERVAL.toNanos()); }
-return true; }
+    private static boolean poll(BooleanSupplier condition, Duration timeout) {
+        long deadline = Clock.SYSTEM.nanos() + timeout.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (Clock.SYSTEM.nanos() - deadline > 0) {
+                return false;
+            }
+            Clock.SYSTEM.pause(POLL_INTERVAL.toNanos());
+        }
+        return true;
+    }
 
     private Verification measure() {
         int shards = analysis.scenario().shards();

@@ -1,0 +1,158 @@
+package io.ostraka.lab.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Random;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.bson.Document;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks the advice on data that the recipes do not contain. */
+class AdviceTest {
+    private static final int DOCUMENTS = 4_000;
+    private final Random random = new Random(3);
+
+    @TempDir
+    Path directory;
+
+    private LabRun analyze(IntFunction<String> document, IntFunction<String> query, Object... options)
+            throws IOException {
+        Path documents = Files.write(
+                directory.resolve("c.json"),
+                IntStream.range(0, DOCUMENTS)
+                        .mapToObj(i -> "{" + document.apply(i) + "}")
+                        .toList());
+        Path queries = Files.write(
+                directory.resolve("q.json"),
+                IntStream.range(0, 400).mapToObj(query).toList());
+        return LabRun.of(
+                Stream.concat(Stream.of("--json", "--documents", documents, "--queries", queries), Stream.of(options))
+                        .toArray());
+    }
+
+    private static String find(String filter) {
+        return "{find: 'c', filter: {" + filter + "}}";
+    }
+
+    @Test
+    void findsTheThreeClassicMistakesAndAKeyThatAvoidsThem() throws IOException {
+        LabRun run = analyze(
+                i -> "time: {$date: " + i + "}, server: " + random.nextInt(6) + ", projectId: " + random.nextInt(100),
+                i -> find("projectId: " + i % 100),
+                "--tenant",
+                "projectId");
+        assertThat(run.problems("{time: 1}")).contains("hot shard");
+        assertThat(run.problems("{_id: 1}")).contains("hot shard");
+        assertThat(run.problems("{server: 1}")).contains("jumbo chunks");
+        assertThat(run.problems("{_id: 'hashed'}")).containsExactly("scatter-gather");
+        assertThat(run.bestKey()).isEqualTo("{projectId: 1, _id: 1}");
+        assertThat(run.problems(run.bestKey())).isEmpty();
+        assertThat(run.best().getDouble("tenantsAffectedShare")).isCloseTo(0.25, within(0.03));
+        assertThat(run.candidate("{_id: 'hashed'}").getDouble("tenantsAffectedShare"))
+                .isEqualTo(1);
+        assertThat(run.candidate("{server: 1}").get("cardinality", Document.class))
+                .containsEntry("projected", 6);
+    }
+
+    @Test
+    void spreadsADominantTenantByAHashedSuffix() throws IOException {
+        assertThat(analyze(
+                                _ -> "org: {id: " + (random.nextInt(10) < 7 ? 0 : random.nextInt(100)) + "}",
+                                i -> find("'org.id': " + i % 100))
+                        .bestKey())
+                .isEqualTo("{'org.id': 1, _id: 'hashed'}");
+    }
+
+    @Test
+    void hashesAFallingKeyButKeepsARandomOneRanged() throws IOException {
+        assertThat(analyze(i -> "ticket: " + -i, i -> find("ticket: " + -i * 10))
+                        .bestKey())
+                .isEqualTo("{ticket: 'hashed'}");
+        assertThat(analyze(
+                                _ -> "cell: " + random.nextInt(4_000_000),
+                                i -> find("cell: {$gt: " + i * 10_000 + ", $lt: " + (i + 1) * 10_000 + "}"))
+                        .bestKey())
+                .isEqualTo("{cell: 1}");
+    }
+
+    @Test
+    void aHashedDayIsStillHot() throws IOException {
+        String key = "{day: 'hashed', _id: 1}";
+        assertThat(analyze(i -> "day: " + i / 20, _ -> find(""), "--key", key)
+                        .candidate(key)
+                        .getDouble("hottestInsertShare"))
+                .isGreaterThan(0.95);
+    }
+
+    @Test
+    void recoversTheInsertionOrderOfAShuffledExport() throws IOException {
+        LabRun run = analyze(
+                i -> "_id: 'k" + random.nextLong() + "', serial: " + i * 37 % DOCUMENTS + ", createdAt: {$date: "
+                        + i * 37 % DOCUMENTS + "}",
+                _ -> find(""),
+                "--key",
+                "{serial: 1}");
+        assertThat(run.problems("{serial: 1}")).contains("hot shard");
+    }
+
+    @Test
+    void avoidsAFieldThatUpdatesChange() throws IOException {
+        LabRun run = analyze(
+                i -> "_id: " + i + ", assignee: " + random.nextInt(100),
+                i -> i % 10 < 6
+                        ? find("assignee: " + i % 100)
+                        : "{update: 'c', updates: [{q: {_id: " + i + "}, u: {$set: {assignee: 1}}}]}");
+        assertThat(run.bestKey()).isEqualTo("{_id: 'hashed'}");
+        assertThat(run.problems("{assignee: 1, _id: 1}")).contains("key updates");
+    }
+
+    @Test
+    void rejectsKeysThatConflictWithAUniqueIndexOrOneUnsampledArray() throws IOException {
+        LabRun run = analyze(
+                i -> "email: 'u" + random.nextLong() + "', tag: " + (i == 3_999 ? "[1]" : "1"),
+                _ -> find("tag: 1"),
+                "--unique",
+                "{email: 1}",
+                "--sample",
+                500);
+        assertThat(run.bestKey()).startsWith("{email: ");
+        assertThat(run.json().getList("rejected", Document.class))
+                .extracting(key -> key.get("reason"))
+                .contains(
+                        "tag holds an array in at least one document",
+                        "the unique index {email: 1} does not start with the key's fields");
+        assertThat(run.out()).contains("The document sample is too small");
+    }
+
+    @Test
+    void jumboChunksDependOnTheProjectedSize() throws IOException {
+        assertThat(analyze(i -> "a: " + i % 100, _ -> find("a: 1"), "--key", "{a: 1}", "--size", "10GB")
+                        .problems("{a: 1}"))
+                .doesNotContain("jumbo chunks");
+        assertThat(analyze(i -> "a: " + i % 100, _ -> find("a: 1"), "--key", "{a: 1}", "--size", "15GB")
+                        .problems("{a: 1}"))
+                .contains("jumbo chunks");
+    }
+
+    @Test
+    void valuesStayTextInHtml() throws IOException {
+        Path page = directory.resolve("report.html");
+        analyze(
+                i -> "'<img>': '<script>" + i % 2 + "'",
+                _ -> find("'<img>': 1"),
+                "--key",
+                "{'<img>': 1}",
+                "--html",
+                page);
+        assertThat(Files.readString(page))
+                .contains("&lt;img&gt;", "&lt;script&gt;", "<svg")
+                .doesNotContain("<img", "<script");
+    }
+}

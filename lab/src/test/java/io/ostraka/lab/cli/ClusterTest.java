@@ -1,0 +1,111 @@
+package io.ostraka.lab.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
+import io.ostraka.server.embedded.ClusterSettings;
+import io.ostraka.server.embedded.EmbeddedCluster;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.bson.Document;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ClusterTest {
+    @Test
+    void readsALiveCollectionWithoutWritingAndItsCommandsWork() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            MongoCollection<Document> orders = client.getDatabase("shop").getCollection("orders");
+            orders.insertMany(IntStream.range(0, 500)
+                    .mapToObj(i -> new Document("a", i % 20).append("b", i))
+                    .toList());
+            MongoDatabase admin = client.getDatabase("admin");
+            for (List<String> step : List.of(
+                    List.of("{b: 1}", "{shardCollection"),
+                    List.of("{a: 1}", "{reshardCollection"),
+                    List.of("{a: 1, b: 1}", "{refineCollectionShardKey"))) {
+                admin.runCommand(Document.parse("{setUserWriteBlockMode: 1, global: true}"));
+                Document best = LabRun.of(
+                                "--uri",
+                                cluster.connectionString(),
+                                "--collection",
+                                "shop.orders",
+                                "--shards",
+                                2,
+                                "--key",
+                                step.getFirst(),
+                                "--json")
+                        .candidate(step.getFirst());
+                admin.runCommand(Document.parse("{setUserWriteBlockMode: 1, global: false}"));
+                List<String> commands = best.getList("commands", String.class);
+                assertThat(commands.get(1)).contains(step.getLast());
+                orders.createIndex(argument(commands.getFirst()));
+                commands.stream()
+                        .filter(command -> command.startsWith("db.adminCommand"))
+                        .forEach(command -> admin.runCommand(argument(command)));
+                assertThat(client.getDatabase("config")
+                                .getCollection("collections")
+                                .find(new Document("_id", "shop.orders"))
+                                .first())
+                        .containsEntry("key", best.get("key"));
+            }
+        }
+    }
+
+    private static Document argument(String call) {
+        return Document.parse(call.substring(call.indexOf('{'), call.lastIndexOf(')')));
+    }
+
+    @Test
+    void predictionsMatchARealCluster() {
+        assertVerified(LabRun.of(
+                        "--recipe",
+                        "orders",
+                        "--key",
+                        "{customerId: 1, orderId: 1}",
+                        "--sample",
+                        1_000,
+                        "--shards",
+                        2,
+                        "--size",
+                        "2GB",
+                        "--verify",
+                        "--json")
+                .best());
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({
+        "orders, customerId",
+        "sensors, deviceId",
+        "logs, server",
+        "photos, _id",
+        "tenants, projectId",
+        "hotspots, region",
+        "gridfs, files_id"
+    })
+    void eachRecipeHasAVerifiedWinner(String recipe, String leadingField) {
+        LabRun run = LabRun.of("--recipe", recipe, "--verify", 1, "--json");
+        assertThat(run.bestKey()).startsWith("{" + leadingField + ":");
+        assertThat(run.problems(run.bestKey())).isEmpty();
+        assertVerified(run.best());
+    }
+
+    private static void assertVerified(Document candidate) {
+        Document verification = candidate.get("verification", Document.class);
+        assertThat(verification).containsEntry("replayedQueries", 1_000);
+        assertThat(verification.getList("comparisons", Document.class))
+                .hasSizeGreaterThan(4)
+                .allSatisfy(row -> assertThat(row.getDouble("measured"))
+                        .as(row.getString("measure"))
+                        .isCloseTo(row.getDouble("predicted"), within(0.05)));
+    }
+}

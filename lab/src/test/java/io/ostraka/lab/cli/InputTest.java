@@ -1,0 +1,205 @@
+package io.ostraka.lab.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.core.bson.RawDocument;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonObjectId;
+import org.bson.BsonString;
+import org.bson.Document;
+import org.bson.json.JsonWriterSettings;
+import org.bson.types.ObjectId;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class InputTest {
+    private static final List<BsonDocument> DOCUMENTS = IntStream.range(0, 60)
+            .mapToObj(i -> new BsonDocument("_id", new BsonObjectId(new ObjectId("6700000000000000000001" + (10 + i))))
+                    .append("city", new BsonString("Köln }{\" " + i % 5))
+                    .append("n", new BsonInt64((1L << 40) + i % 7))
+                    .append("items", BsonArray.parse("[{a: 1}, {a: 2}]")))
+            .toList();
+    private static final String LINES =
+            DOCUMENTS.stream().map(document -> document.toJson() + "\n").collect(Collectors.joining());
+
+    @TempDir
+    Path directory;
+
+    private LabRun documents(byte[] content, Object... options) throws IOException {
+        return LabRun.of(Stream.concat(
+                        Stream.of(
+                                "--json",
+                                "--key",
+                                "{city: 1, n: 1}",
+                                "--documents",
+                                Files.write(directory.resolve("c.json"), content)),
+                        Stream.of(options))
+                .toArray());
+    }
+
+    private LabRun queries(String content) throws IOException {
+        return documents(LINES.getBytes(UTF_8), "--queries", Files.writeString(directory.resolve("q.log"), content));
+    }
+
+    private static byte[] encode(String form) {
+        String pretty = DOCUMENTS.stream()
+                .map(document -> document.toJson(
+                        JsonWriterSettings.builder().indent(true).build()))
+                .collect(Collectors.joining(",\n", "[\n", "\n]"));
+        return switch (form) {
+            case "bson" -> {
+                ByteArrayOutputStream dump = new ByteArrayOutputStream();
+                DOCUMENTS.forEach(
+                        document -> dump.writeBytes(RawDocument.of(document).toByteArray()));
+                yield dump.toByteArray();
+            }
+            case "array" -> ("[" + LINES.strip().replace('\n', ',') + "]").getBytes(UTF_8);
+            case "pretty" -> pretty.getBytes(UTF_8);
+            case "unindented" -> pretty.replaceAll("\n +", "\n").getBytes(UTF_8);
+            case "windows" ->
+                ("\uFEFF// export\n" + LINES).replace("\n", "\r\n\r\n").getBytes(UTF_8);
+            case "shell" ->
+                LINES.replaceAll("\\{\"\\$oid\": \"(\\w+)\"}", "ObjectId('$1')")
+                        .replaceAll("\"n\": (\\d+)", "n: Long('$1')")
+                        .getBytes(UTF_8);
+            default -> LINES.getBytes(Charset.forName(form));
+        };
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "bson",
+                "array",
+                "pretty",
+                "unindented",
+                "windows",
+                "shell",
+                "UTF-16",
+                "UTF-16LE",
+                "x-UTF-16LE-BOM"
+            })
+    void everyFormGivesTheSameReport(String form) throws IOException {
+        Document expected = documents(LINES.getBytes(UTF_8)).json();
+        assertThat(documents(encode(form)).json()).isEqualTo(expected);
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        try (OutputStream gzip = new GZIPOutputStream(compressed)) {
+            gzip.write(encode(form));
+        }
+        assertThat(documents(compressed.toByteArray()).json()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{",
+                "{\"a\": [",
+                "{\"a\": \"open",
+                "{\"a\": }",
+                "connected to: localhost",
+                "[1, 2]",
+                "{a: ObjectId('x')}",
+                "{a: {$date: 'soon'}}",
+                "{'a\\u0000': 1}"
+            })
+    void aBadLineIsReportedAndCostsNoOtherLine(String line) throws IOException {
+        LabRun run = documents((LINES + line + "\n" + LINES).getBytes(UTF_8));
+        assertThat(run.err()).contains("c.json:61: skipped");
+        assertThat(run.json())
+                .containsEntry("skippedRecords", 1)
+                .containsEntry("documents", Document.parse("{total: 120, sampled: 120}"));
+    }
+
+    @Test
+    void aTruncatedDumpIsReported() throws IOException {
+        byte[] dump = encode("bson");
+        assertThat(documents(Arrays.copyOf(dump, dump.length - 3)).err()).contains("ends inside a BSON document");
+    }
+
+    @Test
+    void eachStatementOfEachQueryFormatCountsOnce() throws IOException {
+        LabRun run = queries("""
+                {msg: 'Connection accepted', attr: {}}
+                {msg: 'Slow query', attr: {type: 'command', ns: 'shop.other', command: {find: 'other'}}}
+                {msg: 'Slow query', ctx: 'conn1', attr: {type: 'update', ns: 'shop.c', command: {q: {a: 1}, u: {}}, durationMillis: 120}}
+                {msg: 'Slow query', ctx: 'conn1', attr: {type: 'command', ns: 'shop.$cmd', command: {update: 'c', updates: [{q: {a: 1}, u: {}}]}}}
+                {msg: 'Slow query', attr: {type: 'command', ns: 'shop.c', command: {find: 'c'}}, truncated: {command: {}}}
+                {msg: 'Slow query', attr: {type: 'command', ns: 'shop.$cmd', command: '{"count": "c", "query": {"b": 1}}'}}
+                {op: 'remove', ns: 'shop.c', command: {q: {c: 1}, limit: 1}}
+                {op: 'getmore', ns: 'shop.c', command: {getMore: 1, collection: 'c'}}
+                {ns: 'shop.c', cmdName: 'aggregate', cmd: {filter: {d: 1}, collation: {}}}
+                {aggregate: 'c', pipeline: [{$match: {e: {$gt: 1}}}, {$sort: {e: -1}}, {$onlyInAtlas: {}}]}
+                {bulkWrite: 1, ops: [{insert: 0, document: {}}, {delete: 0, filter: {f: 1}}], nsInfo: [{ns: 'shop.c'}]}
+                {find: 'c', filter: {g: {$nonsense: 1}}}
+                {msg: 'Slow query', attr: {type: 'msg', ns: 'shop.c', command: {update: 0, filter: {h: 1}, updateMods: {}}}}
+                """);
+        assertThat(run.best().get("targeting", Document.class).getList("shapes", Document.class))
+                .extracting(shape -> shape.get("count") + " " + shape.get("shape"))
+                .containsExactly(
+                        "1 update {a: ?}",
+                        "1 count {b: ?}",
+                        "1 delete {c: ?}",
+                        "1 aggregate {d: ?}",
+                        "1 aggregate {e: {$gt: ?}} sort {e: -1}",
+                        "1 delete {f: ?}",
+                        "1 update {h: ?}");
+        assertThat(run.json()).containsEntry("collection", "shop.c");
+        assertThat(run.out()).contains("the fastest took 120 ms", "incompletely: 1");
+        assertThat(run.err()).contains("q.log:12: skipped");
+    }
+
+    @Test
+    void anAmbiguousLogNeedsACollection() throws IOException {
+        assertThat(queries("{find: 'x'}\n{find: 'y'}").err()).contains("choose one with --collection");
+    }
+
+    @Test
+    void withoutQueriesTargetingIsUnknown() throws IOException {
+        LabRun run = documents(LINES.getBytes(UTF_8));
+        assertThat(run.best()).containsEntry("targeting", null);
+        assertThat(run.out()).contains("cannot be judged");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--size, 500, 2",
+        "--shards, 1, 2",
+        "--key, {a: -1}, 2",
+        "--key, a, 2",
+        "--recipe, logs, 2",
+        "--tenant, typo, 1",
+        "--time, items, 1"
+    })
+    void aBadOptionIsNamed(String option, String value, int exitCode) throws IOException {
+        LabRun run = documents(LINES.getBytes(UTF_8), option, value);
+        assertThat(run.exitCode()).isEqualTo(exitCode);
+        assertThat(run.err()).contains(option).doesNotContain("Exception");
+        assertThat(run.out()).isEmpty();
+    }
+
+    @Test
+    void theReportNeverOverwritesAnInput() throws IOException {
+        assertThat(documents(LINES.getBytes(UTF_8), "--html", directory.resolve("c.json"))
+                        .exitCode())
+                .isEqualTo(2);
+        assertThat(Files.readString(directory.resolve("c.json"))).isEqualTo(LINES);
+    }
+}
