@@ -14,6 +14,7 @@ import io.ostraka.command.dispatch.Dispatcher;
 import io.ostraka.command.dispatch.SlowOperations;
 import io.ostraka.command.dispatch.SnapshotReads;
 import io.ostraka.command.dispatch.UserDirectory;
+import io.ostraka.command.sampling.QueryAnalyzer;
 import io.ostraka.command.session.SessionTerminator;
 import io.ostraka.command.session.Sessions;
 import io.ostraka.core.operation.Operation;
@@ -28,6 +29,7 @@ import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.SpillSpace;
 import io.ostraka.router.cluster.ClusterCommands;
 import io.ostraka.router.cluster.ClusterConcerns;
+import io.ostraka.router.command.AnalyzerOnCluster;
 import io.ostraka.router.command.DataCommands;
 import io.ostraka.router.command.RoutedStatement;
 import io.ostraka.router.command.SessionKills;
@@ -117,6 +119,7 @@ public final class Router implements AutoCloseable {
     private final Dispatcher dispatcher;
     private final WireServer server;
     private final RouterPing ping;
+    private final QueryAnalyzer analyzer;
 
     /** What people ask of a router that is a matter of a replica set's members. */
     private static final Map<String, String> OF_MEMBERS = Stream.of(
@@ -147,6 +150,8 @@ public final class Router implements AutoCloseable {
         List<Command<?>> commands = new ArrayList<>(CommonCommands.of(common));
         ping = new RouterPing(services.config(), services.shards(), parts.process(), parts.clock());
         RulesOfCluster settings = new RulesOfCluster(services, new OtherRouters(services, client), ping.registered());
+        analyzer = new AnalyzerOnCluster(services, settings)
+                .sampler(parts.process().host());
         commands.addAll(DataCommands.of(
                 services, parts.process(), CommonCommands.currentOperations(common), operations, sessions, settings));
         ClusterConcerns concerns = new ClusterConcerns(services);
@@ -169,6 +174,7 @@ public final class Router implements AutoCloseable {
                 sessions,
                 concerns);
         dispatcher.obey(settings);
+        dispatcher.observeWith(analyzer);
         dispatcher.tellStateBy(() -> common.topology().versionOfError(true));
         server = new WireServer(new WireServer.Parts(
                 parts.testCommands() ? failPoints.before(dispatcher::run, dispatcher.table()) : dispatcher::run,
@@ -179,6 +185,7 @@ public final class Router implements AutoCloseable {
                 parts.ids(),
                 parts.serverLimits()));
         server.everySecond(ends::expire);
+        server.everySecond(analyzer::flush);
     }
 
     private BsonTimestamp snapshotTime(Operation operation) {
@@ -249,6 +256,7 @@ public final class Router implements AutoCloseable {
     private Map<String, Supplier<? extends BsonValue>> sections(Parts parts) {
         Map<String, Supplier<? extends BsonValue>> sections = new LinkedHashMap<>();
         sections.put("transactions", () -> services.gather().transactions().statistics());
+        sections.put("queryAnalyzers", () -> analyzer.status());
         sections.put("sharding", () -> sharding(parts));
         sections.put(
                 "shardingStatistics",

@@ -3,6 +3,7 @@ package io.ostraka.command.admin;
 import static io.ostraka.core.error.ErrorCode.USER_WRITES_BLOCKED;
 
 import io.ostraka.command.dispatch.QueryRules;
+import io.ostraka.command.sampling.AnalyzerSettings;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import java.util.Optional;
@@ -12,26 +13,33 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 
-/** Query settings and cluster parameters, stored in one document of {@code config.settings}. */
-public record ClusterRules(QuerySettings queries, ClusterParameters parameters) implements QueryRules {
+/** Query settings, cluster parameters and query sampling, stored in one document of {@code config.settings}. */
+public record ClusterRules(QuerySettings queries, ClusterParameters parameters, AnalyzerSettings analyzers)
+        implements QueryRules {
     public static final String ID = "ClusterRules";
 
-    public static final ClusterRules NONE = new ClusterRules(QuerySettings.EMPTY, ClusterParameters.NONE);
+    public static final ClusterRules NONE =
+            new ClusterRules(QuerySettings.EMPTY, ClusterParameters.NONE, AnalyzerSettings.NONE);
 
     private static final String PARAMETERS = "parameters";
+    private static final String ANALYZERS = "queryAnalyzers";
     private static final Set<String> READS = Set.of("find", "aggregate", "count", "distinct", "dbHash");
 
     public ClusterRules with(QuerySettings.Wanted wanted) {
-        return new ClusterRules(queries.with(wanted), parameters);
+        return new ClusterRules(queries.with(wanted), parameters, analyzers);
     }
 
     /** Returns a copy with a parameter from {@link ClusterParameters#parse}. */
     public ClusterRules with(BsonDocument parameter) {
-        return new ClusterRules(queries, parameters.with(parameter));
+        return new ClusterRules(queries, parameters.with(parameter), analyzers);
+    }
+
+    public ClusterRules with(AnalyzerSettings.Entry analyzer) {
+        return new ClusterRules(queries, parameters, analyzers.with(analyzer));
     }
 
     public ClusterRules blocking(boolean writes) {
-        return new ClusterRules(queries, parameters.blocking(writes));
+        return new ClusterRules(queries, parameters.blocking(writes), analyzers);
     }
 
     /** The reply of {@code getClusterParameter}. */
@@ -40,14 +48,17 @@ public record ClusterRules(QuerySettings queries, ClusterParameters parameters) 
     }
 
     public BsonDocument toStored() {
-        return new BsonDocument("_id", new BsonString(ID))
+        BsonDocument stored = new BsonDocument("_id", new BsonString(ID))
                 .append("shapes", queries.toStored())
                 .append(PARAMETERS, parameters.toStored());
+        return analyzers.collections().isEmpty() ? stored : stored.append(ANALYZERS, analyzers.toStored());
     }
 
     public static ClusterRules of(BsonDocument stored) {
         return new ClusterRules(
-                QuerySettings.of(stored.getArray("shapes")), ClusterParameters.of(stored.getDocument(PARAMETERS)));
+                QuerySettings.of(stored.getArray("shapes")),
+                ClusterParameters.of(stored.getDocument(PARAMETERS)),
+                AnalyzerSettings.of(stored.getArray(ANALYZERS, new BsonArray())));
     }
 
     @Override

@@ -28,7 +28,6 @@ public final class CommandTable {
                             + " invalidateUserCache logApplicationMessage logout revokePrivilegesFromRole"
                             + " revokeRolesFromRole revokeRolesFromUser rotateCertificates saslContinue saslStart"
                             + " setAuditConfig updateRole updateUser",
-            "Shard key analysis is not implemented", "analyzeShardKey configureQueryAnalyzer",
             "Queryable Encryption is not supported; use client-side field level encryption",
                     "cleanupStructuredEncryptionData compactStructuredEncryptionData"));
 

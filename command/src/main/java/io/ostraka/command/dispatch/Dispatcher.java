@@ -71,6 +71,7 @@ public final class Dispatcher {
     private final KnownSessions sessions;
     private final DefaultConcerns concerns;
     private volatile QueryRules rules = QueryRules.NONE;
+    private volatile CommandObserver observer = CommandObserver.NONE;
     private volatile Optional<Supplier<BsonDocument>> topologyVersion = Optional.empty();
 
     /** Creates a dispatcher without default concerns. */
@@ -115,6 +116,10 @@ public final class Dispatcher {
     /** Sets the query settings and write blocking that apply to clients. */
     public void obey(QueryRules queries) {
         rules = queries;
+    }
+
+    public void observeWith(CommandObserver commands) {
+        observer = commands;
     }
 
     public CommandTable table() {
@@ -279,6 +284,9 @@ public final class Dispatcher {
             operation.checkAlive();
             RawDocument answer = command.run(request, operation);
             reply = Optional.of(answer);
+            if (!operation.client().ofCluster()) {
+                observer.succeeded(command.name(), namespace, fields);
+            }
             return answer;
         } catch (CommandException failed) {
             error = Optional.of(failed);

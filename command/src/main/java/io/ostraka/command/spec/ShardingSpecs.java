@@ -25,6 +25,8 @@ public final class ShardingSpecs {
             CommandSpec.of("addShard", admin("addShard", WRITE), "addshard");
     public static final CommandSpec<Fields> ADD_SHARD_TO_ZONE =
             CommandSpec.of("addShardToZone", admin("addShardToZone", WRITE), "addshardtozone");
+    public static final CommandSpec<Fields> ANALYZE_SHARD_KEY =
+            CommandSpec.of("analyzeShardKey", admin("analyzeShardKey", READ));
     public static final CommandSpec<Fields> BALANCER_COLLECTION_STATUS = CommandSpec.of(
             "balancerCollectionStatus", admin("balancerCollectionStatus", READ), "balancercollectionstatus");
     public static final CommandSpec<Fields> BALANCER_START =
@@ -51,6 +53,8 @@ public final class ShardingSpecs {
             "configureCollectionBalancing",
             admin("configureCollectionBalancing", WRITE),
             "configurecollectionbalancing");
+    public static final CommandSpec<Fields> CONFIGURE_QUERY_ANALYZER =
+            CommandSpec.of("configureQueryAnalyzer", admin("configureQueryAnalyzer", WRITE));
     public static final CommandSpec<Fields> ENABLE_SHARDING =
             CommandSpec.of("enableSharding", admin("enableSharding", WRITE), "enablesharding");
     public static final CommandSpec<Fields> FLUSH_ROUTER_CONFIG =

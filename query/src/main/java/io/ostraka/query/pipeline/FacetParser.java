@@ -34,6 +34,7 @@ final class FacetParser {
             "$merge",
             "$out",
             "$planCacheStats",
+            "$listSampledQueries",
             "$querySettings",
             "$shardedDataDistribution");
 

@@ -50,6 +50,7 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
             "$indexStats",
             "$listClusterCatalog",
             "$listLocalSessions",
+            "$listSampledQueries",
             "$listSessions",
             "$planCacheStats",
             "$querySettings",
@@ -60,7 +61,6 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
 
     /** Stages that MongoDB has, and why they are not here. */
     private static final Map<String, String> ELSEWHERE = Map.of(
-            "$listSampledQueries", "shard key analysis is not implemented",
             "$queryStats", "it is available only in Atlas",
             "$rankFusion",
                     "it is a preview feature in MongoDB 8.0; combine ranked pipelines with $unionWith and $group");

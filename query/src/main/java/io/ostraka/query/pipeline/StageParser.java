@@ -89,6 +89,7 @@ final class StageParser {
             Map.entry("$limit", (_, argument, _) -> List.of(limit(argument))),
             Map.entry("$listClusterCatalog", StageParser::fromOutside),
             Map.entry("$listLocalSessions", StageParser::fromOutside),
+            Map.entry("$listSampledQueries", StageParser::fromOutside),
             Map.entry("$listSessions", StageParser::fromOutside),
             Map.entry("$lookup", (_, argument, variables) -> List.of(ForeignParser.lookup(argument, variables))),
             Map.entry("$match", (_, argument, variables) -> List.of(match(argument, variables))),
@@ -122,6 +123,9 @@ final class StageParser {
     private StageParser() {}
 
     private static List<Stage> fromOutside(String name, BsonValue argument, Variables variables) {
+        if (name.equals("$listSampledQueries") && !argument.isDocument()) {
+            throw ErrorCode.location(6876000, "%s must take a nested object", name);
+        }
 
         return List.of(new Stage.FromOutside(name, argument));
     }

@@ -36,6 +36,7 @@ public final class DataCommands {
         AggregateOnCluster aggregate =
                 new AggregateOnCluster(services, outside, explain, new OutputOnCluster(services, collections, indexes));
         all.add(aggregate);
+        all.addAll(new AnalyzerOnCluster(services, settings).commands(aggregate));
         all.add(new CheckMetadataOnCluster(services));
         all.add(new CountOnCluster(services, aggregate));
         all.add(new DistinctOnCluster(services, aggregate));

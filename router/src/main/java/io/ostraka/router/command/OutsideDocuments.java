@@ -7,6 +7,7 @@ import static io.ostraka.core.error.ErrorCode.UNRECOGNIZED_STAGE;
 
 import io.ostraka.command.admin.CurrentOperations;
 import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.sampling.AnalyzerRequests;
 import io.ostraka.command.session.Sessions;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
@@ -57,6 +58,9 @@ final class OutsideDocuments {
                         ofCollection(stage, source, AggregateOnCluster.namespace(request), operation);
                     case "$currentOp" -> currentOperations(source, operation);
                     case "$querySettings" -> settings.read(operation).queries().rows(source);
+                    case "$listSampledQueries" ->
+                        new AnalyzerOnCluster(services, settings)
+                                .samples(AnalyzerRequests.listed(request.namespace(), source.asDocument()), operation);
                     case "$listClusterCatalog" -> listing(source, request, operation);
                     case "$listLocalSessions", "$listSessions" -> sessions.shown();
                     case "$shardedDataDistribution" -> distribution(source, request, operation);

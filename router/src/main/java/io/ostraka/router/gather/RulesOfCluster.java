@@ -2,6 +2,7 @@ package io.ostraka.router.gather;
 
 import io.ostraka.command.admin.ClusterRules;
 import io.ostraka.command.dispatch.QueryRules;
+import io.ostraka.command.sampling.AnalyzerSettings;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
@@ -128,6 +129,10 @@ public final class RulesOfCluster implements QueryRules {
             });
         }
         return last.rules;
+    }
+
+    public AnalyzerSettings analyzers() {
+        return known().analyzers();
     }
 
     @Override

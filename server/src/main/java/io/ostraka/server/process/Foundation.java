@@ -15,11 +15,13 @@ import io.ostraka.command.dispatch.OpCounters;
 import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.dispatch.SlowOperations;
 import io.ostraka.command.dispatch.UserDirectory;
+import io.ostraka.command.sampling.QueryAnalyzer;
 import io.ostraka.command.session.SessionTerminator;
 import io.ostraka.command.session.Sessions;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Operations;
+import io.ostraka.node.command.analyzer.AnalyzerCommands;
 import io.ostraka.node.command.support.SourceStage;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
@@ -112,7 +114,13 @@ final class Foundation implements AutoCloseable {
     /** First stages of pipelines whose documents are the process's own. */
     Map<String, SourceStage> stages() {
         SourceStage shown = (_, _, _, _) -> sessions.shown();
-        return Map.of("$listLocalSessions", shown, "$listSessions", shown);
+        return Map.of(
+                "$listLocalSessions",
+                shown,
+                "$listSessions",
+                shown,
+                "$listSampledQueries",
+                AnalyzerCommands.LIST_STAGE);
     }
 
     /** From now on runs something once a second, which must not wait, nor fail. */
@@ -178,7 +186,12 @@ final class Foundation implements AutoCloseable {
     }
 
     /** Begins to answer. */
-    void serve(CommandTable own, ClusterTimeSource time, DefaultConcerns concerns, QueryRules rules) {
+    void serve(
+            CommandTable own,
+            ClusterTimeSource time,
+            DefaultConcerns concerns,
+            QueryRules rules,
+            QueryAnalyzer analyzer) {
         FailPoints failPoints = new FailPoints(cursors);
         boolean tests = settings.parameters().testCommands();
         CommandTable table = tests ? own.and(List.of(failPoints.command())) : own;
@@ -193,6 +206,7 @@ final class Foundation implements AutoCloseable {
                 sessions,
                 concerns);
         dispatcher.obey(rules);
+        dispatcher.observeWith(analyzer);
         dispatcher.tellStateBy(() -> topology.versionOfError(told.isWritable()));
         server = new WireServer(new WireServer.Parts(
                 tests ? failPoints.before(dispatcher::run, table) : dispatcher::run,
@@ -203,6 +217,7 @@ final class Foundation implements AutoCloseable {
                 settings.ids(),
                 settings.limits().server()));
         server.everySecond(sessionEnds::expire);
+        server.everySecond(analyzer::flush);
         ports.serve(server::serve);
     }
 

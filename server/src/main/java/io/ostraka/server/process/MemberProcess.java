@@ -8,6 +8,7 @@ import io.ostraka.command.admin.RefreshCounters;
 import io.ostraka.command.admin.Role;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandTable;
+import io.ostraka.command.sampling.QueryAnalyzer;
 import io.ostraka.node.command.NodeCommands;
 import io.ostraka.node.command.replication.MemberRole;
 import io.ostraka.node.command.replication.MemberSections;
@@ -128,7 +129,8 @@ public final class MemberProcess implements AutoCloseable {
             foundation.operations().showBackground(cluster::running);
             member.set().group().watch(foundation::roleChanged);
             foundation.whenSessionEnds(member.transactions()::sessionEnded);
-            foundation.serve(table(), member.clock(), member.concerns(), member.rules());
+            QueryAnalyzer analyzer = MemberAnalyzer.sampler(member, client.join(), foundation.address());
+            foundation.serve(table(analyzer), member.clock(), member.concerns(), member.rules(), analyzer);
             foundation.everySecond(() -> member.failure()
                     .ifPresentOrElse(cause -> failStop(cause, process.hooks()), member::runMaintenance));
         } catch (RuntimeException e) {
@@ -216,9 +218,10 @@ public final class MemberProcess implements AutoCloseable {
         return new MemberProcess(process, settings);
     }
 
-    private CommandTable table() {
+    private CommandTable table(QueryAnalyzer analyzer) {
         Map<String, Supplier<? extends BsonValue>> sections = new LinkedHashMap<>(MemberSections.of(member));
         sections.putAll(cluster.sections());
+        sections.put("queryAnalyzers", analyzer::status);
         sections.put("dataFormatVersion", () -> new BsonInt32(member.formatVersion()));
         CommonCommands.Parts common = foundation.common(role(), parameters(), sections);
         List<Command<?>> all = new ArrayList<>(CommonCommands.of(common));
@@ -232,6 +235,7 @@ public final class MemberProcess implements AutoCloseable {
                 foundation.stages())));
         all.add(DropConnectionsCommand.of(foundation.client(member.clock())));
         all.add(ConnPoolStatsCommand.of(foundation.client(member.clock()), _ -> new BsonDocument()));
+        all.addAll(MemberAnalyzer.commands(member));
         all.addAll(cluster.commands());
         return CommandTable.of(Transactional.wrap(member, all));
     }

@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.bson.BsonDocument;
 
 /** Reads other collections from the command's snapshot. */
-final class ForeignReads implements ForeignCollections {
+public final class ForeignReads implements ForeignCollections {
     private final View view;
     private final String database;
     private final RunContext context;
@@ -31,7 +31,7 @@ final class ForeignReads implements ForeignCollections {
     }
 
     /** Returns a context for a snapshot, which must outlive the streams opened from it. */
-    static RunContext in(View view, String database, RunContext context) {
+    public static RunContext in(View view, String database, RunContext context) {
         return context.with(new ForeignReads(view, database, context));
     }
 

@@ -1,0 +1,2 @@
+/** Query sampling for {@code analyzeShardKey}: requests, configuration and the per-process sampler. */
+package io.ostraka.command.sampling;

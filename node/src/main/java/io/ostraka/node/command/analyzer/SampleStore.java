@@ -1,0 +1,129 @@
+package io.ostraka.node.command.analyzer;
+
+import io.ostraka.command.sampling.SampleBatch;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Ids;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.index.IndexWriter;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.storage.Rows;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.bson.BsonBinary;
+import org.bson.BsonDateTime;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+
+/** Keeps sampled queries in {@code config.sampledQueries}, bounded in rate, bytes and age. Thread-safe. */
+@NullMarked
+public final class SampleStore {
+    private static final Namespace SAMPLES = new Namespace("config", "sampledQueries");
+    private static final long MAX_BYTES = 32L << 20;
+    private static final Duration LIFETIME = Duration.ofDays(7);
+    private static final Duration SENDER_TIMEOUT = Duration.ofSeconds(2);
+    private static final IndexDefinition EXPIRY = IndexDefinition.parse(
+            RawDocument.of(BsonDocument.parse("{key: {expireAt: 1}, name: 'expireAt_1', expireAfterSeconds: 0}")));
+
+    private record Sender(String namespace, long id) {}
+
+    private record Traffic(long queries, long atNanos) {}
+
+    private final Map<Sender, Traffic> traffic = new HashMap<>();
+
+    private final AtomicWrite writer;
+    private final IndexWriter indexes;
+    private final Clock clock;
+    private final Ids ids;
+
+    public SampleStore(AtomicWrite writer, IndexWriter indexes, Clock clock, Ids ids) {
+        this.writer = writer;
+        this.indexes = indexes;
+        this.clock = clock;
+        this.ids = ids;
+    }
+
+    /** Creates the collection and its TTL index, if necessary. */
+    void prepare(Operation operation) {
+        var _ = indexes.create(SAMPLES, List.of(EXPIRY), operation);
+    }
+
+    /** Stores the first samples of a batch, as many as the sender's share of the rate allows, and returns how many. */
+    int add(SampleBatch batch, double samplesPerSecond, Operation operation) {
+
+        long quota = (long) (samplesPerSecond * trafficShare(batch) + ids.fraction());
+        BsonDateTime expireAt = new BsonDateTime(clock.wallMillis() + LIFETIME.toMillis());
+        List<RawDocument> documents = batch.samples().stream()
+                .limit(quota)
+                .map(sample -> new RawBuilder()
+                        .put("_id", new BsonBinary(ids.uuid()))
+                        .put("ns", batch.namespace())
+                        .put("collectionUuid", batch.uuid())
+                        .elements(sample)
+                        .put("expireAt", expireAt)
+                        .build())
+                .toList();
+        return documents.isEmpty()
+                ? 0
+                : writer.run(List.of(SAMPLES), List.of(), operation, write -> {
+                    write.view()
+                            .find(SAMPLES)
+                            .ifPresent(collection -> evictOldest(
+                                    write,
+                                    collection,
+                                    documents.stream()
+                                            .mapToLong(RawDocument::size)
+                                            .sum()));
+                    documents.forEach(document -> write.put(SAMPLES, document));
+                    return documents.size();
+                });
+    }
+
+    private synchronized double trafficShare(SampleBatch batch) {
+        long now = clock.nanos();
+        traffic.values().removeIf(last -> now - last.atNanos > SENDER_TIMEOUT.toNanos());
+        traffic.put(new Sender(batch.namespace(), batch.sender()), new Traffic(batch.seen(), now));
+        return (double) batch.seen()
+                / traffic.entrySet().stream()
+                        .filter(entry -> entry.getKey().namespace.equals(batch.namespace()))
+                        .mapToLong(entry -> entry.getValue().queries)
+                        .sum();
+    }
+
+    private static void evictOldest(AtomicWrite.Evaluation write, CollectionEntry collection, long addedBytes) {
+        long excess = write.view().totals(collection).bytes() + addedBytes - MAX_BYTES;
+        try (Rows rows = write.view().records(collection)) {
+            for (boolean more = excess > 0 && rows.first(); more; more = excess > 0 && rows.next()) {
+                RawDocument oldest = RawDocument.of(rows.value());
+                excess -= write.delete(SAMPLES, oldest.get("_id")) ? oldest.size() : 0;
+            }
+        }
+    }
+
+    static List<RawDocument> list(View view, Optional<Namespace> namespace, Operation operation) {
+        Optional<BsonString> wanted = namespace.map(name -> new BsonString(name.toString()));
+        List<RawDocument> samples = new ArrayList<>();
+        view.find(SAMPLES).ifPresent(collection -> {
+            try (Rows rows = view.records(collection)) {
+                for (boolean more = rows.first(); more; more = rows.next()) {
+                    operation.checkAlive();
+                    RawDocument sample = RawDocument.of(rows.value());
+                    if (wanted.isEmpty() || wanted.get().equals(sample.get("ns"))) {
+                        samples.add(sample);
+                    }
+                }
+            }
+        });
+        return samples;
+    }
+}

@@ -1,0 +1,55 @@
+package io.ostraka.server.process;
+
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.sampling.QueryAnalyzer;
+import io.ostraka.node.command.analyzer.AnalyzerCommands;
+import io.ostraka.node.command.analyzer.SampleStore;
+import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.node.command.support.StateGate;
+import io.ostraka.node.member.Member;
+import io.ostraka.wire.client.ClusterClient;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+
+/** Assembles a member's query sampler and shard key analysis commands. */
+@NullMarked
+final class MemberAnalyzer {
+    private MemberAnalyzer() {}
+
+    static List<Command<?>> commands(Member member) {
+        SampleStore store = new SampleStore(
+                member.atomicWrite(),
+                member.indexes(),
+                member.settings().clock(),
+                member.settings().ids());
+        return new AnalyzerCommands(
+                        new SnapshotOpener(member),
+                        member.views(),
+                        store,
+                        member.rules(),
+                        member.settings(),
+                        member::formatVersion)
+                .all().stream()
+                        .<Command<?>>map(command -> StateGate.of(command, member))
+                        .toList();
+    }
+
+    /** Creates the sampler of a member's clients. It sends to the primary, so that reads on secondaries count too. */
+    static QueryAnalyzer sampler(Member member, ClusterClient client, String address) {
+        return new QueryAnalyzer(
+                () -> member.rules().all().analyzers(),
+                (batch, operation) -> {
+                    boolean dropped = member.views()
+                            .catalog()
+                            .find(batch.namespace())
+                            .filter(collection -> collection.uuidValue().equals(batch.uuid()))
+                            .isEmpty();
+                    return new ReplicaSetClient(client, member.set().connectionString())
+                            .run("admin", batch.toCommand(dropped), Map.of(), false, operation);
+                },
+                member.settings().clock(),
+                address.hashCode());
+    }
+}
