@@ -1,6 +1,8 @@
 package io.ostraka.bench;
 
 import io.ostraka.bench.floor.RocksFloor;
+import io.ostraka.bench.lab.LabBench;
+import io.ostraka.bench.lab.SamplingBench;
 import io.ostraka.bench.load.LoadCommand;
 import io.ostraka.bench.micro.RoutingMemory;
 import io.ostraka.bench.moves.DrainBench;
@@ -25,6 +27,9 @@ public final class Main {
                    ostraka bench transactions DIR [WARM_UP [WORKLOAD ...]]  transfers and ordered inserts beside the MongoDB in DIR
                    ostraka bench hedging               read p99 with one slow secondary
                    ostraka bench streams [INSERTS]      how soon change streams tell of a write
+                   ostraka bench lab [DOCUMENTS]        the shard key lab ranks 20 keys
+                   ostraka bench lab-file [MB]          the lab streams a large file in a 1 GB heap
+                   ostraka bench sampling [PAIRS [node|cluster]]  point reads with and without query sampling
                    ostraka bench micro [JMH OPTION ...] JMH over the hot parts; -l lists them
                    ostraka bench routing-memory         heap of a routing table of a million chunks
                    ostraka bench scale                  a million chunks on a thousand shards: loads, refreshes, plans
@@ -49,6 +54,11 @@ public final class Main {
             case "transactions" -> TransactionBench.run(Arrays.asList(rest));
             case "hedging" -> HedgingBench.run();
             case "scale" -> ScaleBench.run();
+            case "lab" -> LabBench.candidates(rest.length == 0 ? 100_000 : Integer.parseInt(rest[0]));
+            case "lab-file" -> LabBench.largeFile(rest.length == 0 ? 10_240 : Integer.parseInt(rest[0]));
+            case "sampling" ->
+                SamplingBench.run(
+                        rest.length == 0 ? 16 : Integer.parseInt(rest[0]), rest.length < 2 ? "node" : rest[1]);
             default -> System.out.print(HELP);
         }
     }
