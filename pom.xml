@@ -51,6 +51,7 @@
     <snakeyaml.version>3.2</snakeyaml.version>
     <snappy.version>1.1.10.12</snappy.version>
     <zstd.version>1.5.7-28</zstd.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <jqwik.version>1.9.3</jqwik.version>

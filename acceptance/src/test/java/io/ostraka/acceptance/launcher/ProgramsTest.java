@@ -287,9 +287,9 @@ class ProgramsTest {
     @Test
     void badOptionsAreSentences() throws IOException {
         expect(2, "Did you mean --dbpath?", "mongod", "--dbpth", "x");
-        expect(2, "--auth is not supported: there is no access control", "mongod", "--auth");
-        expect(2, "--tlsMode is not supported: connections are not encrypted", "mongos", "--tlsMode", "requireTLS");
-        expect(2, "--keyFile is not supported", "mongod", "--keyFile", "k");
+        expect(2, "security.keyFile is required", "mongod", "--auth", "--replSet", "rs");
+        expect(2, "--tlsMode requires --tlsCertificateKeyFile", "mongod", "--tlsMode", "requireTLS");
+        expect(2, "The key file k must be an existing file", "mongod", "--keyFile", "k");
         expect(2, "mongos needs --configdb", "mongos");
         expect(2, "--shardsvr needs --replSet", "mongod", "--shardsvr");
         expect(2, "--port must be from 0 to 65535", "mongod", "--port", "70000");
@@ -307,7 +307,7 @@ class ProgramsTest {
         Path bad = folder.resolve("bad.conf");
         Files.writeString(bad, "net:\n  prt: 1\n", StandardCharsets.UTF_8);
         expect(2, "Did you mean net.port?", "mongod", "-f", bad.toString());
-        Files.writeString(bad, "security:\n  authorization: enabled\n", StandardCharsets.UTF_8);
+        Files.writeString(bad, "security:\n  authorization: maybe\n", StandardCharsets.UTF_8);
         expect(2, "security.authorization in", "mongod", "-f", bad.toString());
         expect(0, "v8.0", "mongod", "--version");
         expect(0, "--configdb", "mongos", "--help");

@@ -110,7 +110,7 @@ final class ClusterCommand {
         try (ServerLog serverLog = log == null
                 ? ServerLog.quiet(console.err())
                 : ServerLog.open(Optional.of(log), true, ServerLog.Rotation.RENAME, 0, console.err())) {
-            StartupWarnings.bound(settings.bindIps());
+            StartupWarnings.bound(settings.bindIps(), false);
             ProcessHooks hooks = hooks(console, serverLog);
             console.catchSignals(STOP_SECONDS);
             console.abortOnFatalErrors();

@@ -5,10 +5,12 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.server.log.ServerLog;
+import io.ostraka.server.options.SecurityOptions;
 import io.ostraka.server.options.ServerSettings;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.RouterProcess;
+import io.ostraka.server.process.SecuritySettings;
 import io.ostraka.server.process.StartParameters;
 import io.ostraka.server.process.StartRefused;
 import io.ostraka.server.process.Version;
@@ -16,6 +18,7 @@ import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import io.ostraka.wire.common.ProcessHooks;
+import io.ostraka.wire.tls.Tls;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -90,9 +93,10 @@ final class ServerCommand {
                                     .append("ostraka", new BsonString(Version.PROGRAM)))
                     .log("Build Info");
             settings.withoutEffect().forEach(option -> LogEvent.log(LOG.atWarn(), 20_000_041, "{option}", option));
-            StartupWarnings.bound(settings.bindIps());
+
             StartupWarnings.files(settings.maxConns());
             ProcessSettings process = process(settings, log, arguments);
+            StartupWarnings.bound(settings.bindIps(), process.security().authorization());
             console.catchSignals(STOP_SECONDS);
             console.abortOnFatalErrors();
             console.onUserSignal(log::rotate);
@@ -142,8 +146,14 @@ final class ServerCommand {
 
     private ProcessSettings process(ServerSettings settings, ServerLog log, List<String> arguments) {
         List<String> shown = new ArrayList<>(List.of(program));
-        shown.addAll(arguments);
+        shown.addAll(SecurityOptions.redact(arguments));
+        SecuritySettings security = settings.security().load();
         ProcessHooks hooks = new ProcessHooks() {
+            @Override
+            public void rotateCertificates() {
+                security.tls().ifPresent(Tls::rotateCertificates);
+            }
+
             @Override
             public void rotateLog() {
                 log.rotate();
@@ -177,7 +187,8 @@ final class ServerCommand {
                 settings.shown(),
                 StartParameters.of(settings.parameters()),
                 Clock.SYSTEM,
-                Ids.system());
+                Ids.system(),
+                security);
     }
 
     /** A member and the storage resources of its JVM. */

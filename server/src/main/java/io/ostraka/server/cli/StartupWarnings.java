@@ -19,8 +19,11 @@ final class StartupWarnings {
 
     private StartupWarnings() {}
 
-    /** There is no access control, and more than this machine may reach the port. */
-    static void bound(List<String> bindIps) {
+    /** Warns if access control is off, and again if other machines can then connect. */
+    static void bound(List<String> bindIps, boolean authorization) {
+        if (authorization) {
+            return;
+        }
         warn(
                 22120,
                 "Access control is not enabled for the database. Read and write access to data and configuration is unrestricted");
@@ -30,7 +33,7 @@ final class StartupWarnings {
             warn(
                     22140,
                     "This server is bound to more than localhost (" + String.join(",", bindIps)
-                            + "): anyone who can connect can read and write all data. Bind to 127.0.0.1 or use a firewall");
+                            + "): anyone who can connect can read and write all data. Enable --auth or bind to 127.0.0.1");
         }
     }
 

@@ -38,6 +38,10 @@ public final class Given {
         if (values.containsKey("bind_ip")) {
             file.values.remove("bind_ip_all");
         }
+        if (values.containsKey("auth") || values.containsKey("noauth")) {
+            file.values.remove("auth");
+            file.values.remove("noauth");
+        }
         if (values.containsKey("setParameter")) {
             for (String parameter : file.values("setParameter")) {
                 String name = parameter.substring(0, parameter.indexOf('=') + 1);
@@ -84,6 +88,11 @@ public final class Given {
         }
         throw new OptionError(sources.getOrDefault(flag, "--" + flag) + " must be from " + min + " to " + max + ", not "
                 + text + ".");
+    }
+
+    /** Returns an option as the user wrote it, for error messages. */
+    String source(String flag) {
+        return sources.getOrDefault(flag, "--" + flag);
     }
 
     /** All flags that were given. */

@@ -13,6 +13,10 @@ import java.util.List;
  * @param why the help text, or the reason why the option is ignored or rejected
  */
 record Option(String flag, String key, Takes takes, Treatment treatment, Programs programs, String why) {
+    boolean isSecret() {
+        return flag.endsWith("Password");
+    }
+
     enum Takes {
         NOTHING,
         VALUE,

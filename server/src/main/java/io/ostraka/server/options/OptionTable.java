@@ -65,7 +65,7 @@ public final class OptionTable {
     public List<String> obeyed() {
         return byFlag.values().stream()
                 .filter(option -> option.treatment() == Option.Treatment.OBEYED)
-                .map(option -> String.format(Locale.ROOT, "%-24s%s", option.flag(), option.why()))
+                .map(option -> String.format(Locale.ROOT, "%-23s %s", option.flag(), option.why()))
                 .toList();
     }
 

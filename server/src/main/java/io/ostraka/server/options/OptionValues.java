@@ -31,11 +31,9 @@ final class OptionValues {
             if (!TRUE.contains(lower) && !FALSE.contains(lower)) {
                 throw new OptionError(source + " must be true or false, not '" + value + "'.");
             }
-            if (option.flag().equals("noauth") && FALSE.contains(lower)) {
-                throw new OptionError(
-                        source + " is false, which requests access control. This release does not support it.");
-            }
             given.add(option, Boolean.toString(TRUE.contains(lower)));
+        } else if (SecurityOptions.isSwitchedOff(option, lower)) {
+            return;
         } else if (value.isBlank() && option.treatment() == Option.Treatment.OBEYED) {
             throw new OptionError(source + " needs a value.");
         } else {

@@ -58,7 +58,8 @@ public record ServerSettings(
         int verbosity,
         List<String> parameters,
         List<String> withoutEffect,
-        BsonDocument shown) {
+        BsonDocument shown,
+        SecurityOptions security) {
     /** What a process is for, and its standard port. */
     public enum Role {
         ALONE(27017),
@@ -142,7 +143,8 @@ public record ServerSettings(
                 given.number("verbose", 0, 0, 5),
                 given.values("setParameter"),
                 withoutEffect(table, given),
-                shown(table, given));
+                shown(table, given),
+                new SecurityOptions(given));
     }
 
     private static OplogTruncator.Limits oplog(Given given) {
@@ -269,6 +271,13 @@ public record ServerSettings(
             String path = option.key().isEmpty() ? option.flag() : option.key();
             if (path.startsWith("sharding.clusterRole.")) {
                 put(shown, "sharding.clusterRole", new BsonString(flag));
+            } else if (path.startsWith("security.authorization.")) {
+                put(
+                        shown,
+                        "security.authorization",
+                        new BsonString(given.has(flag) == flag.equals("auth") ? "enabled" : "disabled"));
+            } else if (option.isSecret()) {
+                put(shown, path, new BsonString(SecurityOptions.REDACTED));
             } else if (option.takes() == Option.Takes.VALUES) {
                 BsonDocument parameters = new BsonDocument();
                 for (String parameter : given.values(flag)) {

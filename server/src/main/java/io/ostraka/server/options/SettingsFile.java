@@ -14,6 +14,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -74,13 +75,14 @@ final class SettingsFile {
     private void readAssignment(String line) {
         Matcher assignment = ASSIGNMENT.matcher(line);
         if (!assignment.matches()) {
-            throw new OptionError("Expected key=value in " + file + ", but found '" + line + "'.");
+            throw new OptionError("Expected key=value in " + file + ", but found '"
+                    + line.replaceFirst("(?is)(password).*", "$1...") + "'.");
         }
         String name = assignment.group(1);
         Option option = table.flag(name).orElseThrow(() -> unknown(name, false));
         Matcher quoted = QUOTED.matcher(assignment.group(2));
         // A path or a filter can contain '#', so a comment after it needs a preceding space.
-        String comment = name.endsWith("path") || name.endsWith("Filter") ? "\\s[#;].*" : "(#|\\s;).*";
+        String comment = name.matches(".*([pP]ath|Filter|File|Password)") ? "\\s[#;].*" : "(#|\\s;).*";
         add(
                 option,
                 name,
@@ -95,6 +97,15 @@ final class SettingsFile {
             new Compose(LoadSettings.builder().setLabel(file.toString()).build())
                     .composeString(text)
                     .ifPresent(root -> readNode("", root));
+        } catch (MarkedYamlEngineException e) {
+            // The parser's message quotes the text, which may hold a password.
+            String line = e.getProblemMark()
+                    .map(mark -> "line " + (mark.getLine() + 1))
+                    .orElse("syntax error");
+            throw new OptionError("The settings file " + file + " is not valid YAML: "
+                    + (text.toLowerCase(Locale.ROOT).contains("password") ? line : e.getMessage()));
+        } catch (StackOverflowError e) {
+            throw new OptionError("The settings file " + file + " is nested too deeply.");
         } catch (YamlEngineException e) {
             throw new OptionError("The settings file " + file + " is not valid YAML: " + e.getMessage());
         }
@@ -187,7 +198,8 @@ final class SettingsFile {
         OptionValues.add(given, option, value, source);
         boolean single = option.takes() != Option.Takes.VALUES && option.treatment() == Option.Treatment.OBEYED;
         if (single && earlier.isPresent() && !earlier.equals(given.value(option.flag()))) {
-            throw new OptionError(source + " is set to both '" + earlier.get() + "' and '" + value + "'. Remove one.");
+            String values = option.isSecret() ? "two values" : "both '" + earlier.get() + "' and '" + value + "'";
+            throw new OptionError(source + " is set to " + values + ". Remove one.");
         }
     }
 

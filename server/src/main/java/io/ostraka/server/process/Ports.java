@@ -24,7 +24,8 @@ final class Ports {
     /** @throws StartRefused if an address cannot be listened on */
     Ports(ProcessSettings settings) {
         this.settings = settings;
-        Sockets sockets = new Sockets(FrameBounds.DEFAULT, settings.clock());
+        Sockets sockets = new Sockets(
+                FrameBounds.DEFAULT, settings.clock(), settings.security().tls());
         transport = settings.network().isPresent() ? settings.network().get() : sockets;
         port = bind(sockets);
     }

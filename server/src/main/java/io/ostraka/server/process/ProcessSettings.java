@@ -1,5 +1,6 @@
 package io.ostraka.server.process;
 
+import io.ostraka.command.admin.Parameters;
 import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
@@ -11,6 +12,7 @@ import io.ostraka.wire.server.ServerLimits;
 import io.ostraka.wire.transport.Network;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 
 /**
@@ -45,7 +47,7 @@ public record ProcessSettings(
         Ids ids,
         SecuritySettings security) {
     /** The key of a cluster that was given none: who reaches the port may act as a member, as without a key file in MongoDB. */
-    public static final ClusterKey OPEN_KEY = ClusterKey.of("open cluster");
+    public static final ClusterKey OPEN_KEY = ClusterKey.OPEN;
 
     /** Bounds of the connections others make to a process, and of those it makes. */
     public record Limits(ServerLimits server, ClientLimits client) {
@@ -109,6 +111,12 @@ public record ProcessSettings(
                 clock,
                 ids,
                 replacement);
+    }
+
+    /** Returns the server parameters that come from startup options. */
+    List<Parameters.Parameter> serverParameters() {
+        return Stream.concat(parameters.fixed().stream(), TransportParameters.of(security.tls(), key).stream())
+                .toList();
     }
 
     /** How others reach this process when it listens on a port. */

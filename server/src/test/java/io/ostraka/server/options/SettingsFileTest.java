@@ -51,10 +51,7 @@ class SettingsFileTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "security.authorization: Enabled",
                 "security.authorization: true",
-                "auth=1",
-                "noauth=false",
                 "bind_ip_all=maybe",
                 "bind_ip_all=",
                 "replication.replSetName:",

@@ -1,60 +1,118 @@
 package io.ostraka.wire.auth;
 
+import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
+
+import io.ostraka.wire.tls.Tls;
+import io.ostraka.wire.tls.TlsMode;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
-/**
- * The secret the processes of one cluster share. It never travels: each end proves that it has it by an HMAC over both
- * ends' nonces, with a word that says which end speaks, so that a proof cannot be played back.
- */
+/** The credentials with which the processes of a cluster authenticate each other. Thread-safe. */
+@NullMarked
 public final class ClusterKey {
-    private static final String ALGORITHM = "HmacSHA256";
+    /** The public key of processes without access control. */
+    public static final ClusterKey OPEN = of("open cluster");
 
-    private final SecretKeySpec key;
+    /** The current key and, during a rotation, the next one. */
+    public static final int MAX_KEYS = 2;
 
-    private ClusterKey(byte[] secret) {
-        key = new SecretKeySpec(secret, ALGORITHM);
+    private final Optional<SharedSecret> unsecured;
+    private final List<SharedSecret> keys;
+    private final Optional<Tls> tls;
+    private volatile Optional<ClusterAuthMode> mode;
+
+    private ClusterKey(
+            Optional<SharedSecret> unsecured,
+            List<SharedSecret> keys,
+            Optional<ClusterAuthMode> mode,
+            Optional<Tls> tls) {
+        this.unsecured = unsecured;
+        this.keys = keys;
+        this.mode = mode;
+        this.tls = tls;
     }
 
-    /** @param secret anything but empty */
+    /** Creates the key of a cluster without access control. It only keeps separate clusters apart. */
     public static ClusterKey of(String secret) {
-        return new ClusterKey(secret.getBytes(StandardCharsets.UTF_8));
+        return new ClusterKey(
+                Optional.of(new SharedSecret(secret.getBytes(StandardCharsets.UTF_8))),
+                List.of(),
+                Optional.empty(),
+                Optional.empty());
     }
 
-    /** What the end that connected sends. */
-    public byte[] clientProof(byte[] clientNonce, byte[] serverNonce) {
-        return proof("client", serverNonce, clientNonce);
+    /** Creates credentials that every peer must match. Throws BadValue if the mode lacks its keys or certificates. */
+    public static ClusterKey secured(ClusterAuthMode mode, List<String> keys, Optional<Tls> tls) {
+        if (mode != ClusterAuthMode.X509 && keys.isEmpty()) {
+            throw BAD_VALUE.because("clusterAuthMode %s requires --keyFile.", mode);
+        }
+        checkCertificates(mode, tls);
+        return new ClusterKey(
+                Optional.empty(), keys.stream().map(SharedSecret::derive).toList(), Optional.of(mode), tls);
     }
 
-    /** What the end that accepted sends. */
-    public byte[] serverProof(byte[] clientNonce, byte[] serverNonce) {
-        return proof("server", clientNonce, serverNonce);
-    }
-
-    /** Compares in a time that tells nothing. */
-    public static boolean same(byte[] one, byte[] other) {
-        return MessageDigest.isEqual(one, other);
-    }
-
-    private byte[] proof(String who, byte[] first, byte[] second) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(key);
-            mac.update(who.getBytes(StandardCharsets.UTF_8));
-            mac.update(first);
-            mac.update(second);
-            return mac.doFinal();
-        } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("every Java has HmacSHA256", missing);
+    private static void checkCertificates(ClusterAuthMode mode, Optional<Tls> tls) {
+        if (mode == ClusterAuthMode.KEY_FILE) {
+            return;
+        }
+        Tls enabled = tls.orElseThrow(() -> BAD_VALUE.because("clusterAuthMode %s requires TLS. Set --tlsMode.", mode));
+        if (mode.sendsCertificate() && enabled.mode() == TlsMode.ALLOW) {
+            throw BAD_VALUE.because("clusterAuthMode %s requires tlsMode preferTLS or requireTLS.", mode);
+        }
+        if (!enabled.isMember(enabled.memberSubject())) {
+            throw BAD_VALUE.because(
+                    "clusterAuthMode %s requires a certificate subject with an O, OU or DC attribute.", mode);
         }
     }
 
-    /** Says nothing about the secret. */
-    @Override
-    public String toString() {
-        return "ClusterKey";
+    /** Returns credentials that also work with peers that have none, for {@code --transitionToAuth}. */
+    public ClusterKey inTransition() {
+        return new ClusterKey(OPEN.unsecured, keys, mode, tls);
+    }
+
+    /** Whether peers without credentials are rejected. */
+    public boolean isEnforced() {
+        return unsecured.isEmpty();
+    }
+
+    /** Returns the key for the handshake without credentials, or empty if that handshake is not allowed. */
+    public Optional<SharedSecret> unsecured() {
+        return unsecured;
+    }
+
+    /** Returns the mode, or empty if this process has no credentials. */
+    public Optional<ClusterAuthMode> mode() {
+        return mode;
+    }
+
+    /** Moves from sendKeyFile to sendX509, or from there to x509. Throws BadValue for any other change. */
+    public synchronized void advanceTo(ClusterAuthMode next) {
+        ClusterAuthMode previous =
+                next == ClusterAuthMode.X509 ? ClusterAuthMode.SEND_X509 : ClusterAuthMode.SEND_KEY_FILE;
+        if (!next.sendsCertificate() || !mode.equals(Optional.of(previous))) {
+            throw BAD_VALUE.because(
+                    "Illegal state transition for clusterAuthMode from '%s' to '%s'",
+                    mode.map(ClusterAuthMode::toString).orElse("undefined"), next);
+        }
+        checkCertificates(next, tls);
+        mode = Optional.of(next);
+    }
+
+    /** Returns the keys that authenticate a member in the current mode. */
+    public List<SharedSecret> keys() {
+        return mode.equals(Optional.of(ClusterAuthMode.X509)) ? List.of() : keys;
+    }
+
+    /** Whether a verified certificate with this subject authenticates a member in the current mode. */
+    public boolean acceptsCertificate(String subject) {
+        return mode.orElse(ClusterAuthMode.KEY_FILE) != ClusterAuthMode.KEY_FILE
+                && tls.orElseThrow().isMember(subject);
+    }
+
+    /** Creates a signer of cluster times, if access control is enforced and there is a key. */
+    public Optional<ClusterTimeSigner> timeSigner() {
+        return isEnforced() && !keys.isEmpty() ? Optional.of(new ClusterTimeSigner(keys)) : Optional.empty();
     }
 }

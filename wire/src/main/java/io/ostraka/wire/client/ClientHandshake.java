@@ -5,9 +5,13 @@ import static io.ostraka.core.error.ErrorCode.AUTHENTICATION_FAILED;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.wire.auth.ClusterKey;
+import io.ostraka.wire.auth.SharedSecret;
 import io.ostraka.wire.message.ClusterProtocol;
 import java.util.function.UnaryOperator;
+import org.bson.BsonArray;
 import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
+import org.bson.BsonValue;
 
 /** The connecting end of the handshake between processes of one cluster; see {@link ClusterProtocol}. */
 final class ClientHandshake {
@@ -28,22 +32,36 @@ final class ClientHandshake {
                 .put(ClusterProtocol.HELLO, 1)
                 .put("v", ClusterProtocol.VERSION)
                 .put("nonce", new BsonBinary(mine))
+                .put(ClusterProtocol.SECURED, parts.key().mode().isPresent())
                 .put("$db", "admin")
                 .build();
         RawDocument answer = ask.apply(hello);
         byte[] theirs = answer.get("nonce") instanceof BsonBinary nonce ? nonce.getData() : new byte[0];
-        byte[] proof = answer.get("proof") instanceof BsonBinary binary ? binary.getData() : new byte[0];
-        if (!ClusterKey.same(parts.key().serverProof(mine, theirs), proof)) {
-            throw AUTHENTICATION_FAILED.because("the process at %s does not have this cluster's key", address);
-        }
-        RawDocument prove = new RawBuilder()
+        RawBuilder prove = new RawBuilder()
                 .put(ClusterProtocol.PROVE, 1)
-                .put("proof", new BsonBinary(parts.key().clientProof(mine, theirs)))
                 .put(ClusterProtocol.EXCLUSIVE, exclusive)
-                .put("$db", "admin")
-                .build();
-        if (ask.apply(prove).find("ok") == null) {
-            throw AUTHENTICATION_FAILED.because("The cluster handshake with %s failed", address);
+                .put("$db", "admin");
+        ClusterKey key = parts.key();
+        boolean authenticated;
+        if (key.mode().isEmpty() || !BsonBoolean.TRUE.equals(answer.get(ClusterProtocol.SECURED))) {
+            SharedSecret secret = key.unsecured()
+                    .orElseThrow(() -> AUTHENTICATION_FAILED.because(
+                            "the process at %s was started without --keyFile or --clusterAuthMode", address));
+            prove.put("proof", new BsonBinary(secret.clientProof(mine, theirs)));
+            authenticated = SharedSecret.matches(secret.serverProof(mine, theirs), answer.get("proof"))
+                    && ask.apply(prove.build()).find("ok") != null;
+        } else if (key.mode().get().sendsCertificate()) {
+            // The TLS handshake has already authenticated the server.
+            authenticated = ask.apply(prove.put("x509", true).build()).find("ok") != null;
+        } else {
+            BsonArray proofs = new BsonArray();
+            key.keys().forEach(secret -> proofs.add(new BsonBinary(secret.clientProof(mine, theirs))));
+            BsonValue proof = ask.apply(prove.put("proofs", proofs).build()).get("proof");
+            authenticated = key.keys().stream()
+                    .anyMatch(secret -> SharedSecret.matches(secret.serverProof(mine, theirs), proof));
+        }
+        if (!authenticated) {
+            throw AUTHENTICATION_FAILED.because("the process at %s does not have this cluster's key", address);
         }
         return mine;
     }

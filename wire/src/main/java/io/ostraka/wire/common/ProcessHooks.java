@@ -7,6 +7,9 @@ public interface ProcessHooks {
     /** Closes the log file and opens a new one. */
     void rotateLog();
 
+    /** Reloads the TLS certificates, if the process has any. */
+    default void rotateCertificates() {}
+
     /**
      * Lets a part of the process tell more, or less.
      *

@@ -11,6 +11,14 @@ import io.ostraka.core.time.Ids;
  * { _ostrakaProve: 1, proof: HMAC(key, "client" ‖ server's nonce ‖ client's nonce), exclusive }  →  { ok: 1 }
  * </pre>
  *
+ * When both processes have credentials, the client proves itself first, with each of its keys or with its TLS certificate:
+ *
+ * <pre>
+ * { _ostrakaHello: 1, v: 1, nonce, secured: true }         →  { nonce, secured: true }
+ * { _ostrakaProve: 1, proofs: [client proof], exclusive }  →  { proof: server proof with the matching key }
+ * { _ostrakaProve: 1, x509: true, exclusive }              →  { ok: 1 }
+ * </pre>
+ *
  * Afterwards requests on the connection run side by side and are answered in any order. Each carries
  * {@code $ostraka: {v: 1}}. Nobody answers
  *
@@ -27,6 +35,9 @@ public final class ClusterProtocol {
     public static final String PROVE = "_ostrakaProve";
     /** Says in the second message that the connection will carry one request at a time. */
     public static final String EXCLUSIVE = "exclusive";
+
+    /** Says in the first message and its reply that the sender has credentials. */
+    public static final String SECURED = "secured";
 
     public static final String CANCEL = "_ostrakaCancel";
 

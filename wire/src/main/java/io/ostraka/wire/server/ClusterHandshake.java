@@ -6,10 +6,14 @@ import static io.ostraka.core.error.ErrorCode.INCOMPATIBLE_SERVER_VERSION;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.time.Ids;
 import io.ostraka.wire.auth.ClusterKey;
+import io.ostraka.wire.auth.SharedSecret;
 import io.ostraka.wire.message.ClusterProtocol;
 import java.util.Arrays;
+import java.util.Optional;
+import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonType;
@@ -23,6 +27,7 @@ final class ClusterHandshake {
     private final Ids ids;
     private byte[] clientNonce;
     private byte[] serverNonce;
+    private boolean secured;
     private boolean proven;
     private boolean exclusive;
 
@@ -52,7 +57,7 @@ final class ClusterHandshake {
     }
 
     /** @throws io.ostraka.core.error.CommandException 18 or 188; the connection is then closed */
-    RawDocument answer(RawDocument body) {
+    RawDocument answer(RawDocument body, Optional<String> certificateSubject) {
         if (ClusterProtocol.HELLO.equals(body.firstName())) {
             RawCursor version = body.find("v");
             if (version == null || version.type() != BsonType.INT32 || version.int32() != ClusterProtocol.VERSION) {
@@ -62,18 +67,56 @@ final class ClusterHandshake {
             }
             clientNonce = bytes(body, "nonce");
             serverNonce = ClusterProtocol.nonce(ids);
-            return new RawBuilder()
-                    .put("nonce", new BsonBinary(serverNonce))
-                    .put("proof", new BsonBinary(key.serverProof(clientNonce, serverNonce)))
-                    .put("ok", 1.0)
-                    .build();
+            secured = key.mode().isPresent() && BsonBoolean.TRUE.equals(body.get(ClusterProtocol.SECURED));
+            RawBuilder challenge = new RawBuilder().put("nonce", new BsonBinary(serverNonce));
+            if (secured) {
+                challenge.put(ClusterProtocol.SECURED, true);
+            } else {
+                challenge.put("proof", new BsonBinary(unsecuredKey().serverProof(clientNonce, serverNonce)));
+            }
+            return challenge.put("ok", 1.0).build();
         }
-        if (clientNonce == null || !ClusterKey.same(key.clientProof(clientNonce, serverNonce), bytes(body, "proof"))) {
-            throw AUTHENTICATION_FAILED.because("the remote host does not have this cluster's key");
+        if (clientNonce == null) {
+            throw wrongKey();
+        }
+        RawBuilder reply = new RawBuilder();
+        if (!secured) {
+            if (!SharedSecret.matches(unsecuredKey().clientProof(clientNonce, serverNonce), body.get("proof"))) {
+                throw wrongKey();
+            }
+        } else if (BsonBoolean.TRUE.equals(body.get("x509"))) {
+            if (certificateSubject.filter(key::acceptsCertificate).isEmpty()) {
+                throw AUTHENTICATION_FAILED.because(
+                        "the certificate is not accepted as a member's: check its issuer, its O, OU and DC attributes, and clusterAuthMode");
+            }
+        } else {
+            reply.put("proof", new BsonBinary(provenKey(body).serverProof(clientNonce, serverNonce)));
         }
         proven = true;
         exclusive = body.get(ClusterProtocol.EXCLUSIVE) instanceof BsonBoolean said && said.getValue();
-        return new RawBuilder().put("ok", 1.0).build();
+        return reply.put("ok", 1.0).build();
+    }
+
+    private SharedSecret unsecuredKey() {
+        return key.unsecured()
+                .orElseThrow(() -> AUTHENTICATION_FAILED.because(
+                        "members of this cluster must authenticate with --keyFile or --clusterAuthMode"));
+    }
+
+    private SharedSecret provenKey(RawDocument body) {
+        if (body.get("proofs") instanceof BsonArray proofs && proofs.size() <= ClusterKey.MAX_KEYS) {
+            for (SharedSecret secret : key.keys()) {
+                byte[] expected = secret.clientProof(clientNonce, serverNonce);
+                if (proofs.stream().anyMatch(proof -> SharedSecret.matches(expected, proof))) {
+                    return secret;
+                }
+            }
+        }
+        throw wrongKey();
+    }
+
+    private static CommandException wrongKey() {
+        return AUTHENTICATION_FAILED.because("the remote host does not have this cluster's key");
     }
 
     private static byte[] bytes(RawDocument body, String name) {

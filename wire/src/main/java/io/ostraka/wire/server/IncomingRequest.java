@@ -56,10 +56,14 @@ final class IncomingRequest implements AutoCloseable {
     }
 
     /** Returns the next request, or empty when the other end has closed. */
-    Optional<Incoming> read(Link link) throws IOException {
+    Optional<Incoming> read(Link link, int maxBytes) throws IOException {
+        link.limitFrames(maxBytes);
         byte[] frame = link.receive(this::admit);
         if (frame == null) {
             return Optional.empty();
+        }
+        if (size(frame) > maxBytes) {
+            throw FrameException.tooLargeBeforeAuthentication(size(frame), maxBytes);
         }
         server.counters().received(frame.length);
         boolean admitted = !rejected && (!isCompressed(frame) || admit(frame));

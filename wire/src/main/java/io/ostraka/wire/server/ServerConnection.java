@@ -48,6 +48,7 @@ final class ServerConnection {
     private final ReentrantLock sending = new ReentrantLock();
     private final AtomicInteger requestIds = new AtomicInteger();
     private final Semaphore atOnce;
+    private final UnauthenticatedLimits limits;
     /** The kill marks of requests of a process of the cluster, by request id. */
     private final Map<Integer, CompletableFuture<CommandException>> running = new ConcurrentHashMap<>();
 
@@ -65,6 +66,7 @@ final class ServerConnection {
         this.link = link;
         this.counters = server.counters();
         this.handshake = handshake;
+        this.limits = new UnauthenticatedLimits(server.requiresAuthentication(), server.clock());
         this.atOnce = new Semaphore(requestsAtOnce);
         client = new Client(
                 number,
@@ -94,9 +96,14 @@ final class ServerConnection {
         return since != 0 && server.nanos() - since > nanos && link.isAbandoned();
     }
 
+    boolean timedOutUnauthenticated() {
+        return limits.hasTimedOut(link, client);
+    }
+
     /** Serves until either end closes. */
     void serve() {
         try {
+            link.negotiate().ifPresent(client.connection()::setCertificateSubject);
             boolean open = true;
             while (open) {
                 open = serveNext();
@@ -122,7 +129,7 @@ final class ServerConnection {
                 client.ofCluster(),
                 client.ofCluster() && !handshake.get().exclusive());
         try {
-            Optional<Incoming> incoming = current.read(link);
+            Optional<Incoming> incoming = limits.read(current, link, client);
             return incoming.isPresent() && current.memory().call(() -> take(incoming.get()));
         } finally {
             if (current != null) {
@@ -221,7 +228,8 @@ final class ServerConnection {
     private boolean shakeHands(Incoming.Msg msg) throws IOException {
         ClusterHandshake hands = handshake.orElseThrow();
         try {
-            RawDocument answer = hands.answer(msg.message().body());
+            RawDocument answer =
+                    hands.answer(msg.message().body(), client.connection().certificateSubject());
             if (hands.proven()) {
                 client = new Client(
                         client.connectionId(),

@@ -110,6 +110,10 @@ public final class WireServer implements AutoCloseable {
         return parts.handler();
     }
 
+    boolean requiresAuthentication() {
+        return parts.clusterKey().filter(ClusterKey::isEnforced).isPresent();
+    }
+
     Clock clock() {
         return parts.clock();
     }
@@ -271,6 +275,10 @@ public final class WireServer implements AutoCloseable {
                             link.receivingSinceNanos(),
                             parts.limits().receives(),
                             "timed out waiting for the rest of a message");
+                    if (connection.timedOutUnauthenticated()) {
+                        log(20_000_251, "Closing a connection that timed out before authentication", connection);
+                        link.close();
+                    }
                     if (connection.stallsOthers()) {
                         LogEvent.log(
                                 LOG.atWarn(),

@@ -9,4 +9,9 @@ public final class FrameException extends IOException {
     public FrameException(String what) {
         super(what);
     }
+
+    public static FrameException tooLargeBeforeAuthentication(int length, int limit) {
+        return new FrameException(
+                "message length " + length + " exceeds the limit of " + limit + " before authentication");
+    }
 }

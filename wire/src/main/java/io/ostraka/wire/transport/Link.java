@@ -12,6 +12,18 @@ import java.util.function.Predicate;
  */
 public interface Link extends Closeable {
     /**
+     * Negotiates TLS on an accepted link, if it is configured. The reading thread calls this once, before anything else.
+     *
+     * @return the subject of the client's verified certificate
+     */
+    default Optional<String> negotiate() throws IOException {
+        return Optional.empty();
+    }
+
+    /** Lowers the size limit of the following frames. Links within one JVM allocate nothing and ignore it. */
+    default void limitFrames(int maxBytes) {}
+
+    /**
      * Waits for the next frame.
      *
      * @return the frame, or null when the other end has closed

@@ -3,6 +3,9 @@ package io.ostraka.wire.transport;
 import io.ostraka.core.bson.Bytes;
 import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.time.Clock;
+import io.ostraka.wire.tls.Tls;
+import io.ostraka.wire.tls.TlsMode;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -13,6 +16,8 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,11 +31,18 @@ final class SocketLink implements Link {
     /** What is allocated on a length's word alone; more only as bytes arrive. */
     private static final int TRUSTED = RequestMemory.EXEMPT_BYTES;
 
+    private static final byte TLS_HANDSHAKE_RECORD = 0x16;
+    private static final int RESPONSE_TO_OFFSET = 8;
+
+    /** The TCP socket, also under TLS: closing an SSLSocket would wait for a blocked writer. */
     private final Socket socket;
+
     private final FrameBounds bounds;
     private final Clock clock;
-    private final InputStream in;
-    private final OutputStream out;
+    private final Optional<Tls> tls;
+    private int frameLimit = Integer.MAX_VALUE;
+    private InputStream in;
+    private OutputStream out;
     private final String remote;
     private byte[] buffer = new byte[BUFFER];
     private int at;
@@ -40,7 +52,8 @@ final class SocketLink implements Link {
     /** Held by whoever reads from the socket. */
     private final ReentrantLock receiving = new ReentrantLock();
 
-    SocketLink(Socket socket, FrameBounds bounds, Clock clock) throws IOException {
+    SocketLink(Socket socket, FrameBounds bounds, Clock clock, Optional<Tls> tls) throws IOException {
+        this.tls = tls;
         this.socket = socket;
         this.bounds = bounds;
         this.clock = clock;
@@ -49,6 +62,67 @@ final class SocketLink implements Link {
         in = socket.getInputStream();
         out = socket.getOutputStream();
         remote = socket.getInetAddress().getHostAddress() + ":" + socket.getPort();
+    }
+
+    /** Starts TLS on an outgoing link, if the mode asks for it. */
+    void negotiateAsClient(String host, int timeoutMillis) throws IOException {
+        if (tls.isPresent() && tls.get().mode() != TlsMode.ALLOW) {
+            socket.setSoTimeout(timeoutMillis);
+            useStreamsOf(tls.get().connect(socket, host));
+            socket.setSoTimeout(0);
+        }
+    }
+
+    @Override
+    public Optional<String> negotiate() throws IOException {
+        if (tls.isEmpty()) {
+            return Optional.empty();
+        }
+        receivingSince = clock.nanos() | 1;
+        try {
+            byte[] header = in.readNBytes(FrameBounds.HEADER);
+            if (header.length < FrameBounds.HEADER) {
+                throw new EOFException("the connection ended before its first message");
+            }
+            if (isClientHello(header)) {
+                SSLSocket secured = tls.get().accept(socket, header);
+                useStreamsOf(secured);
+                return tls.get().verifiedSubject(secured);
+            }
+            if (tls.get().mode() == TlsMode.REQUIRE) {
+                throw new FrameException("the server is configured to allow only TLS connections");
+            }
+            System.arraycopy(header, 0, buffer, 0, header.length);
+            end = header.length;
+            return Optional.empty();
+        } catch (SSLException e) {
+            throw new FrameException("the TLS handshake failed: " + e.getMessage());
+        } finally {
+            receivingSince = 0;
+        }
+    }
+
+    /** A message length can resemble a TLS record, but a request has 0 or -1 where a ClientHello has its version. */
+    private static boolean isClientHello(byte[] header) {
+        int responseTo = Bytes.getInt(header, RESPONSE_TO_OFFSET);
+        return header[0] == TLS_HANDSHAKE_RECORD && responseTo != 0 && responseTo != -1;
+    }
+
+    private void useStreamsOf(SSLSocket secured) throws IOException {
+        in = secured.getInputStream();
+        out = secured.getOutputStream();
+    }
+
+    @Override
+    public void limitFrames(int maxBytes) {
+        frameLimit = maxBytes;
+    }
+
+    private int checkLength(int length) throws FrameException {
+        if (length > frameLimit) {
+            throw FrameException.tooLargeBeforeAuthentication(length, frameLimit);
+        }
+        return bounds.check(length);
     }
 
     @Override
@@ -119,7 +193,7 @@ final class SocketLink implements Link {
             }
         }
         if (end - at >= FrameBounds.HEADER) {
-            int length = bounds.check(Bytes.getInt(buffer, at));
+            int length = checkLength(Bytes.getInt(buffer, at));
             if (length <= end - at) {
                 at += length;
                 return Arrays.copyOfRange(buffer, at - length, at);
@@ -141,7 +215,7 @@ final class SocketLink implements Link {
         while (end < FrameBounds.HEADER) {
             end += readSome(buffer, end, buffer.length - end);
         }
-        int length = bounds.check(Bytes.getInt(buffer, 0));
+        int length = checkLength(Bytes.getInt(buffer, 0));
         byte[] frame = new byte[Math.min(length, TRUSTED)];
         int filled = Math.min(length, end);
         System.arraycopy(buffer, 0, frame, 0, filled);

@@ -1,12 +1,14 @@
 package io.ostraka.wire.transport;
 
 import io.ostraka.core.time.Clock;
+import io.ostraka.wire.tls.Tls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,8 +19,14 @@ public final class Sockets implements Transport {
 
     private final FrameBounds bounds;
     private final Clock clock;
+    private final Optional<Tls> tls;
 
     public Sockets(FrameBounds bounds, Clock clock) {
+        this(bounds, clock, Optional.empty());
+    }
+
+    public Sockets(FrameBounds bounds, Clock clock, Optional<Tls> tls) {
+        this.tls = tls;
         this.bounds = bounds;
         this.clock = clock;
     }
@@ -38,8 +46,11 @@ public final class Sockets implements Transport {
         }
         Socket socket = new Socket();
         try {
-            socket.connect(new InetSocketAddress(host, port), (int) Math.max(1, within.toMillis()));
-            return new SocketLink(socket, bounds, clock);
+            int timeoutMillis = Math.clamp(within.toMillis(), 1, Integer.MAX_VALUE);
+            socket.connect(new InetSocketAddress(host, port), timeoutMillis);
+            SocketLink link = new SocketLink(socket, bounds, clock, tls);
+            link.negotiateAsClient(host, timeoutMillis);
+            return link;
         } catch (IOException | RuntimeException failed) {
             socket.close();
             throw failed;
@@ -75,7 +86,7 @@ public final class Sockets implements Transport {
         public Link accept() throws IOException {
             Socket accepted = socket.accept();
             try {
-                return new SocketLink(accepted, bounds, clock);
+                return new SocketLink(accepted, bounds, clock, tls);
             } catch (IOException failed) {
                 accepted.close();
                 throw failed;

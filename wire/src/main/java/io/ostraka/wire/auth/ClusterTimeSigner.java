@@ -1,0 +1,78 @@
+package io.ostraka.wire.auth;
+
+import static io.ostraka.core.error.ErrorCode.TIME_PROOF_MISMATCH;
+
+import io.ostraka.core.bson.Bytes;
+import io.ostraka.core.bson.RawDocument;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonTimestamp;
+import org.jspecify.annotations.NullMarked;
+
+/** Signs cluster times with the first cluster key, and verifies them with any. Thread-safe. */
+@NullMarked
+public final class ClusterTimeSigner {
+    /** Times that differ only in these bits share a signature, so most replies reuse the cached one. */
+    private static final long RANGE_MASK = 0xFFFF;
+
+    private static final int HASH_BYTES = 20;
+
+    private record SignedRange(long end, RawDocument field) {}
+
+    private final SequencedMap<Long, SharedSecret> keysById = new LinkedHashMap<>();
+    private volatile SignedRange cached = new SignedRange(0, RawDocument.EMPTY);
+
+    ClusterTimeSigner(List<SharedSecret> keys) {
+        // The top bits are fixed: JavaScript drivers would echo a small ID as a double.
+        keys.forEach(key -> keysById.put((Bytes.getLong(key.sign("keyId"), 0) >>> 2) | (1L << 62), key));
+    }
+
+    /** Returns a document that holds the {@code signature} field for a time. */
+    public RawDocument sign(BsonTimestamp time) {
+        long end = time.getValue() | RANGE_MASK;
+        SignedRange range = cached;
+        if (range.end() != end) {
+            Map.Entry<Long, SharedSecret> key = keysById.firstEntry();
+            range = new SignedRange(
+                    end,
+                    RawDocument.of(new BsonDocument(
+                            "signature",
+                            new BsonDocument("hash", new BsonBinary(hash(key.getValue(), end)))
+                                    .append("keyId", new BsonInt64(key.getKey())))));
+            cached = range;
+        }
+        return range.field();
+    }
+
+    /**
+     * Verifies the signature in a {@code $clusterTime} document. Throws TimeProofMismatch if it is wrong.
+     *
+     * @return false if it names no known key, which is normal during a key rotation or a transition to authentication
+     */
+    public boolean verify(BsonTimestamp time, RawDocument gossip) {
+        if (!(gossip.get("signature") instanceof BsonDocument signature)
+                || !(signature.get("keyId") instanceof BsonInt64 id)) {
+            return false;
+        }
+        SharedSecret key = keysById.get(id.getValue());
+        if (key == null) {
+            return false;
+        }
+        if (!SharedSecret.matches(hash(key, time.getValue() | RANGE_MASK), signature.get("hash"))) {
+            throw TIME_PROOF_MISMATCH.because("Proof does not match the cluster time");
+        }
+        return true;
+    }
+
+    private static byte[] hash(SharedSecret key, long rangeEnd) {
+        byte[] time = new byte[Long.BYTES];
+        Bytes.putLong(time, 0, rangeEnd);
+        return Arrays.copyOf(key.sign("time", time), HASH_BYTES);
+    }
+}

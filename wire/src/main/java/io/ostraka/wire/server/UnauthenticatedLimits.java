@@ -1,0 +1,72 @@
+package io.ostraka.wire.server;
+
+import io.ostraka.core.operation.Client;
+import io.ostraka.core.time.Clock;
+import io.ostraka.wire.message.Incoming;
+import io.ostraka.wire.transport.Link;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Limits one connection until it authenticates. There is no deadline for the login itself, because the monitoring
+ * connections of drivers never log in.
+ */
+@NullMarked
+final class UnauthenticatedLimits {
+    /** Enough for a replica set configuration or a first user under the localhost exception. */
+    private static final int MAX_MESSAGE_BYTES = 64 * 1024;
+
+    private static final long TRANSFER_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long IDLE_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(15);
+
+    private final boolean enforced;
+    private final Clock clock;
+    private volatile long idleSince;
+    private volatile boolean receivedAny;
+
+    UnauthenticatedLimits(boolean enforced, Clock clock) {
+        this.enforced = enforced;
+        this.clock = clock;
+        idleSince = clock.nanos() | 1;
+    }
+
+    private boolean applyTo(Client client) {
+        return enforced && !client.ofCluster() && !client.connection().isAuthenticated();
+    }
+
+    /** Reads the client's next request, or returns empty when it has closed. */
+    Optional<Incoming> read(IncomingRequest request, Link link, Client client) throws IOException {
+        if (!applyTo(client)) {
+            return request.read(link, Integer.MAX_VALUE);
+        }
+        if (receivedAny) {
+            idleSince = clock.nanos() | 1;
+        }
+        Optional<Incoming> incoming = request.read(link, MAX_MESSAGE_BYTES);
+        idleSince = 0;
+        receivedAny = true;
+        return incoming;
+    }
+
+    boolean hasTimedOut(Link link, Client client) {
+        if (!applyTo(client)) {
+            return false;
+        }
+        // An operator's shell may stay idle under the localhost exception.
+        boolean local = link.remoteAddress().map(InetAddress::isLoopbackAddress).orElse(true);
+        boolean idle = receivedAny
+                ? !local && exceeds(idleSince, IDLE_TIMEOUT_NANOS)
+                : exceeds(idleSince, TRANSFER_TIMEOUT_NANOS);
+        return idle
+                || exceeds(link.receivingSinceNanos(), TRANSFER_TIMEOUT_NANOS)
+                || exceeds(link.sendingSinceNanos(), TRANSFER_TIMEOUT_NANOS);
+    }
+
+    /** A start time of 0 means that nothing is in progress. */
+    private boolean exceeds(long since, long timeoutNanos) {
+        return since != 0 && clock.nanos() - since > timeoutNanos;
+    }
+}

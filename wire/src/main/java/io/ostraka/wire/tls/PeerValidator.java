@@ -1,0 +1,76 @@
+package io.ostraka.wire.tls;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.NullMarked;
+
+/** Validates a peer's chain against the CA file and the CRL file. The JDK adds the host name and algorithm checks. */
+@NullMarked
+final class PeerValidator implements X509TrustManager {
+    private final X509TrustManager authorities;
+    private final List<X509CRL> revocationLists;
+    private final boolean allowInvalid;
+
+    PeerValidator(Optional<Path> caFile, TlsSettings settings) throws IOException, GeneralSecurityException {
+        revocationLists =
+                settings.crlFile().isPresent() ? new PemFile(settings.crlFile().get()).revocationLists() : List.of();
+        allowInvalid = settings.allowInvalidCertificates();
+        KeyStore anchors = null;
+        if (caFile.isPresent()) {
+            anchors = KeyStore.getInstance("PKCS12");
+            anchors.load(null, null);
+            for (X509Certificate authority : new PemFile(caFile.get()).certificates()) {
+                checkNotRevoked(authority);
+                anchors.setCertificateEntry("ca" + anchors.size(), authority);
+            }
+        }
+        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+        factory.init(anchors);
+        authorities = (X509TrustManager) factory.getTrustManagers()[0];
+    }
+
+    /** Validates a client's chain even if invalid certificates may connect. */
+    void validateClient(X509Certificate[] chain) throws CertificateException {
+        authorities.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+        checkNotRevoked(chain);
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        if (!allowInvalid) {
+            validateClient(chain);
+        }
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        if (!allowInvalid) {
+            authorities.checkServerTrusted(chain, authType);
+            checkNotRevoked(chain);
+        }
+    }
+
+    /** Names no issuers, so that a client sends its certificate even if it lacks the intermediate ones. */
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return new X509Certificate[0];
+    }
+
+    private void checkNotRevoked(X509Certificate... chain) throws CertificateException {
+        for (X509Certificate certificate : chain) {
+            if (revocationLists.stream().anyMatch(list -> list.isRevoked(certificate))) {
+                throw new CertificateException(
+                        "the certificate of " + certificate.getSubjectX500Principal() + " is revoked");
+            }
+        }
+    }
+}

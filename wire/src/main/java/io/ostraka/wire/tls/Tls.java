@@ -1,0 +1,184 @@
+package io.ostraka.wire.tls;
+
+import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
+import static io.ostraka.core.error.ErrorCode.INVALID_SSL_CONFIGURATION;
+
+import io.ostraka.core.log.LogEvent;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The TLS state of a process. A new mode or new certificates apply only to new connections. Thread-safe. */
+@NullMarked
+public final class Tls {
+    private static final Logger LOG = LoggerFactory.getLogger("NETWORK");
+    private static final Set<String> MEMBERSHIP_ATTRIBUTES = Set.of("O", "OU", "DC");
+
+    private record Context(SSLContext ssl, PeerValidator validator, String subject) {}
+
+    private record Contexts(Context incoming, Context outgoing) {}
+
+    private final TlsSettings settings;
+    private volatile TlsMode mode;
+    private volatile Contexts contexts;
+
+    /** Reads the files. Throws InvalidSSLConfiguration if one is unusable. */
+    public Tls(TlsSettings settings) {
+        this.settings = settings;
+        mode = settings.mode();
+        contexts = load(settings);
+    }
+
+    /** Reads the files again. If one is unusable, throws InvalidSSLConfiguration and keeps the current certificates. */
+    public synchronized void rotateCertificates() {
+        contexts = load(settings);
+    }
+
+    private static Contexts load(TlsSettings settings) {
+        try {
+            Context incoming = load(settings, settings.incoming());
+            return new Contexts(
+                    incoming,
+                    settings.outgoing().equals(settings.incoming()) ? incoming : load(settings, settings.outgoing()));
+        } catch (IOException | GeneralSecurityException e) {
+            throw INVALID_SSL_CONFIGURATION.because(
+                    "Cannot load the TLS certificates: %s.", String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static Context load(TlsSettings settings, TlsSettings.Endpoint endpoint)
+            throws IOException, GeneralSecurityException {
+        PemFile file = new PemFile(endpoint.certificateKeyFile());
+        X509Certificate[] chain = file.certificates().toArray(X509Certificate[]::new);
+        try {
+            chain[0].checkValidity();
+        } catch (CertificateException e) {
+            throw new CertificateException("the certificate in " + endpoint + " is expired or not yet valid", e);
+        }
+        // The store stays in memory. Unlike PKCS12, JKS accepts intermediate certificates in any order.
+        KeyStore store = KeyStore.getInstance("JKS");
+        char[] noPassword = new char[0];
+        store.load(null, null);
+        store.setKeyEntry("own", file.privateKey(endpoint.password()), noPassword, chain);
+        KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
+        keys.init(store, noPassword);
+        PeerValidator validator = new PeerValidator(endpoint.caFile(), settings);
+        SSLContext ssl = SSLContext.getInstance("TLS");
+        ssl.init(keys.getKeyManagers(), new TrustManager[] {validator}, null);
+        return new Context(ssl, validator, chain[0].getSubjectX500Principal().getName());
+    }
+
+    public TlsMode mode() {
+        return mode;
+    }
+
+    /** Moves to the next stricter mode. Throws BadValue for any other change. */
+    public synchronized void advanceTo(TlsMode next) {
+        if (next != (mode == TlsMode.ALLOW ? TlsMode.PREFER : TlsMode.REQUIRE)) {
+            throw BAD_VALUE.because(
+                    "Illegal state transition for tlsMode, attempt to change from %s to %s", mode, next);
+        }
+        mode = next;
+    }
+
+    /** Runs the server's handshake on a socket from which {@code consumed} has already been read. */
+    public SSLSocket accept(Socket socket, byte[] consumed) throws IOException {
+        SSLSocket secured = (SSLSocket) contexts.incoming()
+                .ssl()
+                .getSocketFactory()
+                .createSocket(socket, new ByteArrayInputStream(consumed), true);
+        SSLParameters parameters = secured.getSSLParameters();
+        if (settings.allowConnectionsWithoutCertificates()) {
+            parameters.setWantClientAuth(true);
+        } else {
+            parameters.setNeedClientAuth(true);
+        }
+        return handshake(secured, parameters);
+    }
+
+    /** Runs the client's handshake, and checks that the peer's certificate names {@code host}. */
+    public SSLSocket connect(Socket socket, String host) throws IOException {
+        SSLSocket secured = (SSLSocket)
+                contexts.outgoing().ssl().getSocketFactory().createSocket(socket, host, socket.getPort(), true);
+        SSLParameters parameters = secured.getSSLParameters();
+        if (!settings.allowInvalidHostnames() && !settings.allowInvalidCertificates()) {
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        }
+        return handshake(secured, parameters);
+    }
+
+    private SSLSocket handshake(SSLSocket socket, SSLParameters parameters) throws IOException {
+        parameters.setProtocols(settings.protocols().toArray(String[]::new));
+        socket.setSSLParameters(parameters);
+        socket.startHandshake();
+        return socket;
+    }
+
+    /** Returns the RFC 2253 subject of an accepted client, if the CA file validates its certificate. */
+    public Optional<String> verifiedSubject(SSLSocket socket) {
+        if (settings.incoming().caFile().isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            X509Certificate[] chain = Arrays.stream(socket.getSession().getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toArray(X509Certificate[]::new);
+            // The handshake does not validate a resumed session, or anything under allowInvalidCertificates.
+            contexts.incoming().validator().validateClient(chain);
+            return Optional.of(chain[0].getSubjectX500Principal().getName());
+        } catch (SSLPeerUnverifiedException noCertificate) {
+            return Optional.empty();
+        } catch (CertificateException e) {
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_000_250,
+                    "Ignoring the invalid certificate of {remote}: {reason}",
+                    socket.getInetAddress().getHostAddress(),
+                    e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the subject that this process presents to other members. */
+    public String memberSubject() {
+        return contexts.outgoing().subject();
+    }
+
+    /** Whether a subject has the same O, OU and DC attributes as this process's member certificate, and at least one. */
+    public boolean isMember(String subject) {
+        Set<Rdn> attributes = membershipAttributes(subject);
+        return !attributes.isEmpty() && attributes.equals(membershipAttributes(memberSubject()));
+    }
+
+    private static Set<Rdn> membershipAttributes(String subject) {
+        try {
+            return new LdapName(subject)
+                    .getRdns().stream()
+                            .filter(name -> MEMBERSHIP_ATTRIBUTES.stream()
+                                    .anyMatch(type -> name.toAttributes().get(type) != null))
+                            .collect(Collectors.toSet());
+        } catch (InvalidNameException notADistinguishedName) {
+            return Set.of();
+        }
+    }
+}
