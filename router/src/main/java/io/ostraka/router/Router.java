@@ -174,6 +174,7 @@ public final class Router implements AutoCloseable {
                 sessions,
                 concerns);
         dispatcher.obey(settings);
+        parts.key().timeSigner().ifPresent(dispatcher::signTimesWith);
         dispatcher.observeWith(analyzer);
         dispatcher.tellStateBy(() -> common.topology().versionOfError(true));
         server = new WireServer(new WireServer.Parts(

@@ -47,10 +47,12 @@ class StructureTest {
                         only("com.google.common..", "io.ostraka.query.geo.."),
                         only(
                                 "java.net..",
+                                "io.ostraka.core.operation..",
                                 "io.ostraka.wire..",
                                 "io.ostraka.server.process..",
                                 "io.ostraka.replication.raft.." // Ratis asks for an address; it opens none
                                 ),
+                        only("org.bouncycastle..", "io.ostraka.wire.tls.."),
                         only("org.xerial.snappy..", "io.ostraka.wire.."),
                         only("com.github.luben..", "io.ostraka.wire.."),
                         only("ch.qos.logback..", "io.ostraka.server.log.."),

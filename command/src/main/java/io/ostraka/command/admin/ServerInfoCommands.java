@@ -52,6 +52,7 @@ final class ServerInfoCommands {
                 DiagnosticSpecs.HOST_INFO.handle((_, _) -> hostInfo()),
                 DiagnosticSpecs.LIST_COMMANDS.handle((_, _) -> listCommands()),
                 AdminSpecs.LOG_ROTATE.handle((_, _) -> rotate()),
+                AdminSpecs.ROTATE_CERTIFICATES.handle((fields, _) -> rotateCertificates(fields)),
                 DiagnosticSpecs.PING.handle((_, _) -> new BsonDocument()),
                 AdminSpecs.ROLES_INFO.handle((_, _) -> none("roles")),
                 AdminSpecs.SHUTDOWN.handle((fields, _) -> shutdown(fields)),
@@ -168,6 +169,11 @@ final class ServerInfoCommands {
 
     private BsonDocument rotate() {
         hooks.rotateLog();
+        return new BsonDocument();
+    }
+
+    private BsonDocument rotateCertificates(Fields fields) {
+        hooks.rotateCertificates(fields.string("message").orElse(""));
         return new BsonDocument();
     }
 

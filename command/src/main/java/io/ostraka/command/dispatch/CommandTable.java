@@ -26,7 +26,7 @@ public final class CommandTable {
                     "authenticate createRole createUser dropAllRolesFromDatabase dropAllUsersFromDatabase dropRole dropUser"
                             + " getAuditConfig grantPrivilegesToRole grantRolesToRole grantRolesToUser"
                             + " invalidateUserCache logApplicationMessage logout revokePrivilegesFromRole"
-                            + " revokeRolesFromRole revokeRolesFromUser rotateCertificates saslContinue saslStart"
+                            + " revokeRolesFromRole revokeRolesFromUser saslContinue saslStart"
                             + " setAuditConfig updateRole updateUser",
             "Queryable Encryption is not supported; use client-side field level encryption",
                     "cleanupStructuredEncryptionData compactStructuredEncryptionData"));

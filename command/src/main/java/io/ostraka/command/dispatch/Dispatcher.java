@@ -18,6 +18,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
 import io.ostraka.core.time.Clock;
+import io.ostraka.wire.auth.ClusterTimeSigner;
 import io.ostraka.wire.message.Message;
 import io.ostraka.wire.message.Reply;
 import java.util.Optional;
@@ -70,6 +71,7 @@ public final class Dispatcher {
     private final Admission admission;
     private final KnownSessions sessions;
     private final DefaultConcerns concerns;
+    private volatile Optional<ClusterTimeSigner> signer = Optional.empty();
     private volatile QueryRules rules = QueryRules.NONE;
     private volatile CommandObserver observer = CommandObserver.NONE;
     private volatile Optional<Supplier<BsonDocument>> topologyVersion = Optional.empty();
@@ -122,6 +124,11 @@ public final class Dispatcher {
         observer = commands;
     }
 
+    /** Signs the cluster times sent to clients, and accepts only signed ones from them. */
+    public void signTimesWith(ClusterTimeSigner timeSigner) {
+        signer = Optional.of(timeSigner);
+    }
+
     public CommandTable table() {
         return table;
     }
@@ -142,9 +149,9 @@ public final class Dispatcher {
     /** Runs a request that is interrupted when {@code killed} completes. */
     public Reply run(Message message, Client client, CompletableFuture<CommandException> killed) {
         try {
-            return answered(runOrThrow(message, client, killed));
+            return answered(client, runOrThrow(message, client, killed));
         } catch (CommandException refused) {
-            return failed(refused);
+            return failed(client, refused);
         } catch (OutOfMemoryError e) {
             LogEvent.log(
                     LOG.atError(),
@@ -152,9 +159,11 @@ public final class Dispatcher {
                     "Command {command} ran out of heap",
                     message.body().firstName(),
                     e);
-            return failed(ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
-                    "The server ran out of heap during %s. Process less data at once, or give the server a larger heap.",
-                    message.body().firstName()));
+            return failed(
+                    client,
+                    ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
+                            "The server ran out of heap during %s. Process less data at once, or give the server a larger heap.",
+                            message.body().firstName()));
         } catch (RuntimeException | StackOverflowError bug) {
             LogEvent.log(
                     LOG.atError(),
@@ -163,6 +172,7 @@ public final class Dispatcher {
                     message.body().firstName(),
                     bug);
             return failed(
+                    client,
                     INTERNAL_ERROR.because("%s: %s", bug.getClass().getSimpleName(), String.valueOf(bug.getMessage())));
         }
     }
@@ -170,7 +180,7 @@ public final class Dispatcher {
     private RawDocument runOrThrow(Message message, Client client, CompletableFuture<CommandException> killed) {
         RawDocument sent = message.body();
         GenericFields own = GenericFields.parse(sent);
-        own.clusterTime().ifPresent(heard -> hear(heard, client));
+        own.clusterTime().ifPresent(heard -> hear(heard, sent, client));
         if (client.ofCluster()) {
             own.configTime().ifPresent(time::configHeard);
         }
@@ -230,7 +240,10 @@ public final class Dispatcher {
     }
 
     /** Advances the cluster time, and rejects a client's time that is implausibly far ahead. */
-    private void hear(BsonTimestamp heard, Client client) {
+    private void hear(BsonTimestamp heard, RawDocument request, Client client) {
+        if (signer.isPresent() && !client.ofCluster() && !isSignedAdvance(heard, request, client)) {
+            return;
+        }
         long now = clock.wallMillis() / 1_000;
         if (!client.ofCluster() && Integer.toUnsignedLong(heard.getTime()) > now + DRIFT_SECONDS) {
             throw CLUSTER_TIME_FAILS_RATE_LIMITER.because(
@@ -238,6 +251,13 @@ public final class Dispatcher {
                     Integer.toUnsignedLong(heard.getTime()), now);
         }
         time.heard(heard, client.ofCluster());
+    }
+
+    private boolean isSignedAdvance(BsonTimestamp heard, RawDocument request, Client client) {
+        return client.connection().isAuthenticated()
+                && heard.compareTo(time.clusterTime()) > 0
+                && signer.orElseThrow()
+                        .verify(heard, request.find("$clusterTime").document());
     }
 
     /** Ignores the current defaults, so that an unsatisfiable default write concern can be corrected. */
@@ -330,28 +350,31 @@ public final class Dispatcher {
                 .build();
     }
 
-    private Reply answered(RawDocument reply) {
+    private Reply answered(Client client, RawDocument reply) {
         RawBuilder added = new RawBuilder(ADDED_BYTES);
         if (reply.find("ok") == null) {
             added.put("ok", 1.0);
         }
-        return withTime(reply, added);
+        return withTime(client, reply, added);
     }
 
-    private Reply failed(CommandException refused) {
+    private Reply failed(Client client, CommandException refused) {
         BsonDocument reply = refused.toReply();
         if (OF_STATE.contains(refused.code())) {
             // Replaces the topologyVersion of a remote process.
             topologyVersion.ifPresent(version -> reply.put("topologyVersion", version.get()));
         }
-        return withTime(RawDocument.of(reply), new RawBuilder(ADDED_BYTES));
+        return withTime(client, RawDocument.of(reply), new RawBuilder(ADDED_BYTES));
     }
 
-    private Reply withTime(RawDocument reply, RawBuilder added) {
+    private Reply withTime(Client client, RawDocument reply, RawBuilder added) {
         BsonTimestamp cluster = time.clusterTime();
-        if (cluster.getValue() != 0) {
+        boolean signed = signer.isPresent() && !client.ofCluster();
+        // A signature would let an unauthenticated client guess the key offline.
+        if (cluster.getValue() != 0 && (!signed || client.connection().isAuthenticated())) {
             added.openDocument("$clusterTime").put("clusterTime", cluster);
-            added.elements(UNSIGNED).close();
+            added.elements(signed ? signer.orElseThrow().sign(cluster) : UNSIGNED)
+                    .close();
             BsonTimestamp operation = time.operationTime();
             if (operation.getValue() != 0) {
                 added.put("operationTime", operation);

@@ -33,6 +33,8 @@ public final class AdminSpecs {
     public static final CommandSpec<Fields> REMOVE_QUERY_SETTINGS =
             CommandSpec.of("removeQuerySettings", admin("removeQuerySettings", WRITE));
     public static final CommandSpec<Fields> ROLES_INFO = CommandSpec.of("rolesInfo", database("viewRole", STATELESS));
+    public static final CommandSpec<Fields> ROTATE_CERTIFICATES =
+            CommandSpec.of("rotateCertificates", admin("rotateCertificates", CONTROL));
     public static final CommandSpec<Fields> SET_CLUSTER_PARAMETER =
             CommandSpec.of("setClusterParameter", admin("setClusterParameter", WRITE));
     public static final CommandSpec<Fields> SET_DEFAULT_RW_CONCERN =

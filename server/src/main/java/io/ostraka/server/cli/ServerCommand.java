@@ -18,7 +18,6 @@ import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import io.ostraka.wire.common.ProcessHooks;
-import io.ostraka.wire.tls.Tls;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -150,8 +149,8 @@ final class ServerCommand {
         SecuritySettings security = settings.security().load();
         ProcessHooks hooks = new ProcessHooks() {
             @Override
-            public void rotateCertificates() {
-                security.tls().ifPresent(Tls::rotateCertificates);
+            public void rotateCertificates(String message) {
+                security.tls().ifPresent(tls -> tls.rotateCertificates(message));
             }
 
             @Override

@@ -152,7 +152,7 @@ final class Foundation implements AutoCloseable {
             Role role, List<Parameters.Parameter> parameters, Map<String, Supplier<? extends BsonValue>> sections) {
         told = role;
         List<Parameters.Parameter> all = new ArrayList<>(Parameters.common());
-        all.addAll(settings.parameters().fixed());
+        all.addAll(settings.serverParameters());
         all.addAll(parameters);
         return new CommonCommands.Parts(
                 info,
@@ -206,6 +206,7 @@ final class Foundation implements AutoCloseable {
                 sessions,
                 concerns);
         dispatcher.obey(rules);
+        settings.key().timeSigner().ifPresent(dispatcher::signTimesWith);
         dispatcher.observeWith(analyzer);
         dispatcher.tellStateBy(() -> topology.versionOfError(told.isWritable()));
         server = new WireServer(new WireServer.Parts(

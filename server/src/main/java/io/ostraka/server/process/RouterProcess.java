@@ -25,7 +25,7 @@ public final class RouterProcess implements AutoCloseable {
                     settings.log(),
                     settings.hooks(),
                     settings.parameters().sessionTimeout(),
-                    settings.parameters().fixed(),
+                    settings.serverParameters(),
                     settings.parameters().testCommands(),
                     Foundation.slow(settings),
                     settings.limits().server(),

@@ -7,8 +7,8 @@ public interface ProcessHooks {
     /** Closes the log file and opens a new one. */
     void rotateLog();
 
-    /** Reloads the TLS certificates, if the process has any. */
-    default void rotateCertificates() {}
+    /** Reloads the TLS certificates, if the process has any, and logs the operator's message. */
+    default void rotateCertificates(String message) {}
 
     /**
      * Lets a part of the process tell more, or less.

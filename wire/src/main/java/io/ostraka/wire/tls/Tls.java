@@ -50,8 +50,9 @@ public final class Tls {
     }
 
     /** Reads the files again. If one is unusable, throws InvalidSSLConfiguration and keeps the current certificates. */
-    public synchronized void rotateCertificates() {
+    public synchronized void rotateCertificates(String message) {
         contexts = load(settings);
+        LogEvent.log(LOG.atInfo(), 20_000_252, "Certificate rotation completed: {message}", message);
     }
 
     private static Contexts load(TlsSettings settings) {
