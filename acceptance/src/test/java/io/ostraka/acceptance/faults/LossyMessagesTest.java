@@ -139,6 +139,9 @@ class LossyMessagesTest {
                 task -> Thread.ofPlatform().start(task));
         while (goOn.getAsBoolean()) {
             pass(1_000 + random.nextInt(4_000));
+            // On a busy machine, operations outlast this interval, so it grows once the planned time is over.
+            long next = System.nanoTime() + Math.max(0, System.nanoTime() - end) / 2;
+            Awaiting.await(Duration.ofNanos(LONGER_NANOS), () -> System.nanoTime() - next >= 0 || !goOn.getAsBoolean());
             restarted.add(cluster.restart(random.nextInt(cluster.size())));
         }
         moving.join();

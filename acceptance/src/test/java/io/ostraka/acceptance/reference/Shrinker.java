@@ -68,7 +68,7 @@ final class Shrinker {
     }
 
     private boolean reproduces(Case candidate) {
-        if (attempts-- <= 0) {
+        if (candidate.commands().isEmpty() || attempts-- <= 0) {
             return false;
         }
         Optional<Difference> same = compare.apply(candidate)
