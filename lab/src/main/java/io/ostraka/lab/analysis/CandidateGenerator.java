@@ -30,14 +30,17 @@ final class CandidateGenerator {
 
     private final Set<ShardKey> keys = new LinkedHashSet<>();
     private final Map<String, FieldProfile> profiles;
+    private final Optional<String> timeField;
 
-    private CandidateGenerator(Sample sample) {
+    private CandidateGenerator(Sample sample, CollectionInfo collection) {
+        timeField = Optional.ofNullable(collection.options().get("timeseries"))
+                .map(series -> series.asDocument().getString("timeField").getValue());
         profiles = FieldProfile.of(sample);
     }
 
     static Set<ShardKey> generate(
             Sample sample, CollectionInfo collection, FieldUsage usage, Optional<FieldPath> tenant) {
-        CandidateGenerator generator = new CandidateGenerator(sample);
+        CandidateGenerator generator = new CandidateGenerator(sample, collection);
         generator.addVariants(List.of("_id"));
         generator.addFromMetadata(collection);
         usage.combinations(generator.profiles::containsKey).stream()
@@ -60,7 +63,7 @@ final class CandidateGenerator {
         collection
                 .currentKey()
                 .ifPresent(current -> add(
-                        withId(current.fields()),
+                        withSuffix(current.fields()),
                         IntStream.range(0, current.size())
                                 .filter(current::isHashed)
                                 .findFirst()
@@ -105,16 +108,26 @@ final class CandidateGenerator {
         add(fields, 0);
         add(fields, fields.size() - 1);
         if (fields.stream().map(profiles::get).allMatch(field -> field != null && !field.isUnique())) {
-            add(withId(fields), RANGED);
-            add(withId(fields), 0);
+            add(withSuffix(fields), RANGED);
+            add(withSuffix(fields), 0);
             if (fields.size() == 1) {
-                add(withId(fields), 1);
+                add(withSuffix(fields), 1);
             }
         }
     }
 
-    private static List<String> withId(List<String> fields) {
-        return Stream.concat(fields.stream(), Stream.of("_id")).distinct().toList();
+    /** Appends the field that best separates equal keys: {@code _id}, unless the key cannot contain it. */
+    private List<String> withSuffix(List<String> fields) {
+        Optional<String> suffix = timeField;
+        if (suffix.isEmpty()) {
+            suffix = fields.stream().noneMatch(field -> field.startsWith("_id."))
+                    ? Optional.of("_id")
+                    : profiles.values().stream()
+                            .filter(field -> field.path().startsWith("_id.") && !fields.contains(field.path()))
+                            .max(Comparator.comparingInt(FieldProfile::distinct))
+                            .map(FieldProfile::path);
+        }
+        return Stream.concat(fields.stream(), suffix.stream()).distinct().toList();
     }
 
     private void add(List<String> fields, int hashed) {

@@ -62,22 +62,39 @@ public final class LiveSource implements AutoCloseable {
         List<BsonDocument> indexes = database.getCollection(namespace.collection())
                 .listIndexes(BsonDocument.class)
                 .into(new ArrayList<>());
-        return new CollectionInfo(namespace, indexes, options, currentKey());
+        return new CollectionInfo(
+                namespace, indexes, options, currentKey(options.getDocument("timeseries", new BsonDocument())));
     }
 
-    private Optional<ShardKey> currentKey() {
+    private Optional<ShardKey> currentKey(BsonDocument timeSeries) {
+        List<String> names =
+                List.of(namespace.toString(), namespace.database() + ".system.buckets." + namespace.collection());
         try {
             return Optional.ofNullable(client.getDatabase("config")
                             .getCollection("collections", BsonDocument.class)
-                            .find(new Document("_id", namespace.toString()))
+                            .find(new Document("_id", new Document("$in", names)))
                             .first())
                     .filter(entry -> entry.isDocument("key") && !BsonBoolean.TRUE.equals(entry.get("unsplittable")))
-                    .map(entry -> ShardKey.parse(entry.getDocument("key")));
+                    .map(entry -> ShardKey.parse(
+                            entry.getString("_id").getValue().equals(names.getFirst())
+                                    ? entry.getDocument("key")
+                                    : measurementKey(entry.getDocument("key"), timeSeries)));
         } catch (MongoCommandException e) {
             diagnostics.note("Could not read config.collections (" + e.getErrorCodeName()
                     + "). If the collection is sharded, pass --current-key.");
             return Optional.empty();
         }
+    }
+
+    /** Translates the key of MongoDB's bucket collection to the fields of the measurements. */
+    private static BsonDocument measurementKey(BsonDocument bucketKey, BsonDocument timeSeries) {
+        BsonDocument key = new BsonDocument();
+        bucketKey.forEach((field, kind) -> key.put(
+                field.startsWith("meta")
+                        ? timeSeries.getString("metaField").getValue() + field.substring("meta".length())
+                        : timeSeries.getString("timeField").getValue(),
+                kind));
+        return key;
     }
 
     public Sample documents(int sampleSize, boolean sharded, ProgressListener progress) {

@@ -13,6 +13,7 @@ import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.run.QueryLimits;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.sort.SortPattern;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -45,6 +46,9 @@ final class QueryParser {
                         new RunContext(0, new BsonTimestamp(), () -> {}, new SplittableRandom(1), QueryLimits.DEFAULT));
         BsonDocument source = first(statement, "filter", "query", "q").asDocument();
         BsonDocument sort = first(statement, "sort").asDocument();
+        if (!sort.containsKey("$natural")) {
+            sort = SortPattern.parse(RawDocument.of(sort)).toDocument().toBson();
+        }
         Filter filter;
         if (statement.containsKey("pipeline")) {
             List<RawDocument> stages = statement.getArray("pipeline").stream()

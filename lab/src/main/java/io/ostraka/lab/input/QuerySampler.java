@@ -57,7 +57,7 @@ public final class QuerySampler {
             if (text(record, "msg").equals("Slow query")) {
                 addLogEntry(record);
             }
-        } else if (record.isString("cmdName")) {
+        } else if (QUERY_COMMANDS.contains(text(record, "cmdName"))) {
             addCommand(text(record, "cmdName"), text(record, "ns"), record.getDocument("cmd"), false);
         } else if (record.containsKey("command") || (record.isString("op") && record.isString("ns"))) {
             addOperation(record, typeOf(record, "op"), false);
@@ -186,7 +186,9 @@ public final class QuerySampler {
     /** Finds the command name in any position, because JSON tools may reorder fields. */
     private static String commandName(BsonDocument command) {
         return QUERY_COMMANDS.stream()
-                .filter(name -> name.equals("bulkWrite") ? command.containsKey(name) : command.isString(name))
+                .filter(name -> name.equals("bulkWrite")
+                        ? command.containsKey(name)
+                        : command.isString(name) && !text(command, name).isEmpty())
                 .findFirst()
                 .orElse("");
     }

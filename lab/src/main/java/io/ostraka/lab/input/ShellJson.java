@@ -18,6 +18,9 @@ public final class ShellJson {
     private static final Pattern CONSTRUCTOR = Pattern.compile(STRING
             + "|\\b(?:new )?(Long|Int32|Double|Decimal128|Timestamp|Date|Binary\\.createFromBase64)\\(([^()]*+)\\)");
 
+    private static final Pattern DATE = Pattern.compile(
+            "(\\$date[\"']?\\s*:\\s*|Date\\(\\s*)([\"'])(\\d{4}-\\d\\d-\\d\\d)[T ]([\\d:.]+) ?(?:Z|([+-]\\d\\d):?(\\d\\d))?\\2");
+
     private ShellJson() {}
 
     /** Parses exactly one document, or throws {@link JsonParseException}. */
@@ -26,7 +29,7 @@ public final class ShellJson {
             return decode(text);
         } catch (JsonParseException e) {
             return decode(CONSTRUCTOR
-                    .matcher(text)
+                    .matcher(normalizeDates(text))
                     .replaceAll(match -> Matcher.quoteReplacement(
                             match.group(1) == null
                                     ? match.group()
@@ -46,6 +49,11 @@ public final class ShellJson {
             // The reader reports bad numbers, dates and ObjectIds with unrelated exception types.
             throw new JsonParseException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /** Accepts a space before the time and an offset without a colon. As in mongosh, no offset means UTC. */
+    private static String normalizeDates(String text) {
+        return DATE.matcher(text).replaceAll(date -> "$1$2$3T$4" + (date.group(5) == null ? "Z" : "$5:$6") + "$2");
     }
 
     /** Rewrites a mongosh constructor that the BSON library does not know. */

@@ -119,8 +119,10 @@ final class Advice {
             commands.add(reshard + "});");
         } else {
             commands.add("db.adminCommand({shardCollection: " + arguments + collation + "});");
-            commands.add("// Optional, for existing data: copy it into one range per shard, as simulated.");
-            commands.add(reshard + ", forceRedistribution: true});");
+            if (!collection.options().containsKey("timeseries")) {
+                commands.add("// Optional, for existing data: copy it into one range per shard, as simulated.");
+                commands.add(reshard + ", forceRedistribution: true});");
+            }
         }
         return commands;
     }

@@ -83,6 +83,13 @@ class AdviceTest {
     }
 
     @Test
+    void completesAKeyInsideACompoundId() throws IOException {
+        assertThat(analyze(i -> "_id: {d: " + random.nextInt(50) + ", t: " + i + "}", i -> find("'_id.d': " + i % 50))
+                        .bestKey())
+                .matches("\\{'_id.d': .*, '_id.t': 1}");
+    }
+
+    @Test
     void aHashedDayIsStillHot() throws IOException {
         String key = "{day: 'hashed', _id: 1}";
         assertThat(analyze(i -> "day: " + i / 20, _ -> find(""), "--key", key)

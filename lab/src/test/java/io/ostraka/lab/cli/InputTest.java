@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.lab.input.ShellJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -126,6 +127,19 @@ class InputTest {
         assertThat(run.json())
                 .containsEntry("skippedRecords", 1)
                 .containsEntry("documents", Document.parse("{total: 120, sampled: 120}"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{$date: '1970-01-01 00:00:01Z'}",
+                "{$date: '1970-01-01T02:00:01+0200'}",
+                "ISODate('1970-01-01T00:00:01')",
+                "new Date('1970-01-01T00:00:01Z')"
+            })
+    void readsCommonDateSpellings(String date) {
+        assertThat(ShellJson.parse("{t: " + date + "}").getDateTime("t").getValue())
+                .isEqualTo(1_000);
     }
 
     @Test
