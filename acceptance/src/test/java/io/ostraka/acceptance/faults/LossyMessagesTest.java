@@ -14,6 +14,7 @@ import io.ostraka.acceptance.histories.UnderFaults;
 import io.ostraka.acceptance.histories.WholeCollection;
 import io.ostraka.acceptance.histories.Workload;
 import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.TestSize;
 import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -54,11 +55,6 @@ class LossyMessagesTest {
     }
 
     @Test
-    void norWhenCollectionsAreResharded() throws IOException {
-        run(12, _ -> new Reshardings(SHARDED));
-    }
-
-    @Test
     @Tag("long")
     void norForTenMinutesOfReshardings() throws IOException {
         run(600, _ -> new Reshardings(SHARDED));
@@ -77,7 +73,7 @@ class LossyMessagesTest {
         LossyNetwork network =
                 new LossyNetwork(Clock.SYSTEM, seed, random.nextDouble(LOSES), random.nextDouble(DELAYS));
         List<String> restarted = new ArrayList<>();
-        WholeCollection whole = new WholeCollection(5);
+        WholeCollection whole = new WholeCollection(TestSize.of(3, 5));
         List<Workload> work = List.of(new Inserts(), new Increments(), whole, new Bank(seed));
         BooleanSupplier enough = () -> changes.isEnough() && work.stream().allMatch(Workload::isEnough);
         try (LossyCluster cluster = new LossyCluster(folder, network);

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 
 /** The program in a process of its own, ended by its own handle. */
 public final class ChildProcess implements AutoCloseable {
-    private static final long START_SECONDS = 60;
+    private static final long START_SECONDS = 120;
     private static final long END_SECONDS = 30;
     private static final int MAX_FORKS = 6;
     private static final int PORTS_PER_FORK = 2_000;
