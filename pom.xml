@@ -21,6 +21,7 @@
     <module>query</module>
     <module>wire</module>
     <module>command</module>
+    <module>security</module>
     <module>storage</module>
     <module>replication</module>
     <module>node</module>
@@ -78,6 +79,7 @@
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-query</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-wire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-command</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-security</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-replication</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-node</artifactId><version>${project.version}</version></dependency>

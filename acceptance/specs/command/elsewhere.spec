@@ -12,9 +12,6 @@ fails SearchNotEnabled
 differs Features of later versions
 when { aggregate: "things", pipeline: [{ $rankFusion: { input: { pipelines: { a: [{ $sort: { _id: 1 } }] } } } }], cursor: {} }
 fails Location40324
-differs Authentication and TLS
-when { createUser: "ada", pwd: "x", roles: [] }
-fails CommandNotFound
 differs Queryable Encryption
 when { compactStructuredEncryptionData: "things" }
 fails CommandNotFound

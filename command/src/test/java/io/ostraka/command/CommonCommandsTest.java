@@ -8,11 +8,11 @@ import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.admin.Role;
 import io.ostraka.command.admin.Topology;
 import io.ostraka.command.cursor.CursorRegistry;
+import io.ostraka.command.dispatch.AccessControl;
 import io.ostraka.command.dispatch.Admission;
 import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.command.dispatch.Dispatcher;
 import io.ostraka.command.dispatch.SlowOperations;
-import io.ostraka.command.dispatch.UserDirectory;
 import io.ostraka.command.session.SessionTerminator;
 import io.ostraka.command.session.Sessions;
 import io.ostraka.core.bson.RawDocument;
@@ -87,7 +87,7 @@ class CommonCommandsTest {
         all.addAll(CommonCommands.ofOperations(parts));
         self.add(new Dispatcher(
                 CommandTable.of(all),
-                UserDirectory.OPEN,
+                AccessControl.OPEN,
                 new HybridClock(Clock.SYSTEM),
                 Clock.SYSTEM,
                 operations,
@@ -161,14 +161,12 @@ class CommonCommandsTest {
         BsonDocument unknown = run("{getParameter: 'foo', $db: 'admin'}");
         assertThat(unknown.getInt32("code").getValue()).isEqualTo(72);
         assertThat(unknown.getString("errmsg").getValue()).isEqualTo("no option found to get");
-        assertThat(run("{getParameter: '*', $db: 'admin'}"))
-                .containsKeys("enableTestCommands", "requireApiVersion", "authenticationMechanisms");
+        assertThat(run("{getParameter: '*', $db: 'admin'}")).containsKeys("enableTestCommands", "requireApiVersion");
         assertThat(run("{getLog: 'startupWarnings', $db: 'admin'}").getArray("log"))
                 .isEmpty();
         assertThat(run("{listCommands: 1, $db: 'admin'}").getDocument("commands"))
                 .containsKeys("hello", "isMaster", "ping", "getMore");
-        for (String name :
-                List.of("ping", "connectionStatus", "hostInfo", "getCmdLineOpts", "serverStatus", "currentOp")) {
+        for (String name : List.of("ping", "hostInfo", "getCmdLineOpts", "serverStatus", "currentOp")) {
             assertThat(run("{" + name + ": 1, $db: 'admin'}").getDouble("ok").getValue())
                     .as(name)
                     .isEqualTo(1);

@@ -5,6 +5,7 @@ import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.cursor.GetMoreCommand;
 import io.ostraka.command.cursor.KillCursorsCommand;
 import io.ostraka.command.cursor.OpenCursor;
+import io.ostraka.command.dispatch.AccessControl;
 import io.ostraka.command.dispatch.Admission;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
@@ -12,7 +13,6 @@ import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.command.dispatch.Dispatcher;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.SlowOperations;
-import io.ostraka.command.dispatch.UserDirectory;
 import io.ostraka.command.session.Sessions;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -146,7 +146,7 @@ final class EchoServer implements AutoCloseable {
                 new KillCursorsCommand(cursors));
         Dispatcher dispatcher = new Dispatcher(
                 table,
-                UserDirectory.OPEN,
+                AccessControl.OPEN,
                 time,
                 Clock.SYSTEM,
                 operations,

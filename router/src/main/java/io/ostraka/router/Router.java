@@ -4,16 +4,17 @@ import io.ostraka.command.admin.CommonCommands;
 import io.ostraka.command.admin.FailPoints;
 import io.ostraka.command.admin.Parameters;
 import io.ostraka.command.admin.ProcessInfo;
+import io.ostraka.command.admin.ProcessState;
 import io.ostraka.command.admin.Role;
 import io.ostraka.command.admin.Topology;
 import io.ostraka.command.cursor.CursorRegistry;
+import io.ostraka.command.dispatch.AccessControl;
 import io.ostraka.command.dispatch.Admission;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.command.dispatch.Dispatcher;
 import io.ostraka.command.dispatch.SlowOperations;
 import io.ostraka.command.dispatch.SnapshotReads;
-import io.ostraka.command.dispatch.UserDirectory;
 import io.ostraka.command.sampling.QueryAnalyzer;
 import io.ostraka.command.session.SessionTerminator;
 import io.ostraka.command.session.Sessions;
@@ -50,6 +51,7 @@ import io.ostraka.wire.client.ClientLimits;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.common.ProcessHooks;
 import io.ostraka.wire.common.RecentLog;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
 import io.ostraka.wire.server.ServerLimits;
 import io.ostraka.wire.server.WireServer;
 import io.ostraka.wire.transport.Acceptor;
@@ -60,6 +62,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -88,7 +91,7 @@ public final class Router implements AutoCloseable {
             String config,
             Transport transport,
             ClusterKey key,
-            UserDirectory users,
+            BiFunction<ProcessState, ReplicaSetClient, AccessControl> access,
             Clock clock,
             Ids ids,
             RandomGenerator random,
@@ -96,6 +99,7 @@ public final class Router implements AutoCloseable {
             ProcessHooks hooks,
             Duration sessionTimeout,
             List<Parameters.Parameter> parameters,
+            Map<String, String> startValues,
             boolean testCommands,
             SlowOperations slow,
             ServerLimits serverLimits,
@@ -157,6 +161,11 @@ public final class Router implements AutoCloseable {
         ClusterConcerns concerns = new ClusterConcerns(services);
         commands.addAll(ClusterCommands.of(services, client, parts.process(), concerns, settings));
         commands.addAll(new TransactionsOnCluster(services).all());
+        AccessControl access = parts.access()
+                .apply(
+                        new ProcessState(this::commands, services.cursors(), operations),
+                        services.config().set());
+        commands.addAll(access.commands());
         FailPoints failPoints = new FailPoints(services.cursors());
         if (parts.testCommands()) {
             commands.add(failPoints.command());
@@ -165,7 +174,7 @@ public final class Router implements AutoCloseable {
                 CommandTable.of(RoutedStatement.wrap(
                                 services.gather().transactions(), SnapshotReads.wrap(commands, this::snapshotTime)))
                         .elsewhere(OF_MEMBERS),
-                parts.users(),
+                access,
                 time,
                 parts.clock(),
                 operations,
@@ -238,7 +247,7 @@ public final class Router implements AutoCloseable {
                 parts.slow(),
                 parts.log(),
                 parts.hooks(),
-                new Parameters(parameters),
+                new Parameters(parameters).startingWith(parts.startValues()),
                 filter -> FilterCompiler.compile(FilterParser.parse(filter), context)::test,
                 () -> dispatcher().table(),
                 () -> dispatcher().counters(),

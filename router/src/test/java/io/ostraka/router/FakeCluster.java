@@ -2,6 +2,7 @@ package io.ostraka.router;
 
 import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.cursor.CursorRegistry;
+import io.ostraka.command.dispatch.AccessControl;
 import io.ostraka.command.dispatch.Admission;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
@@ -10,7 +11,6 @@ import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.command.dispatch.Dispatcher;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.SlowOperations;
-import io.ostraka.command.dispatch.UserDirectory;
 import io.ostraka.command.session.Sessions;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -101,7 +101,7 @@ final class FakeCluster implements AutoCloseable {
                 "config/config:1000",
                 network,
                 KEY,
-                UserDirectory.OPEN,
+                (_, _) -> AccessControl.OPEN,
                 Clock.SYSTEM,
                 Ids.system(),
                 new Random(1),
@@ -115,6 +115,7 @@ final class FakeCluster implements AutoCloseable {
                 },
                 Sessions.TIMEOUT,
                 List.of(),
+                Map.of(),
                 false,
                 new SlowOperations(10_000, () -> 0),
                 ServerLimits.DEFAULT,
@@ -130,7 +131,7 @@ final class FakeCluster implements AutoCloseable {
         Operations operations = new Operations();
         Dispatcher dispatcher = new Dispatcher(
                 CommandTable.of(commands),
-                UserDirectory.OPEN,
+                AccessControl.OPEN,
                 new HybridClock(Clock.SYSTEM),
                 Clock.SYSTEM,
                 operations,

@@ -25,11 +25,13 @@ public final class ReferenceServers implements AutoCloseable {
     private static final int SHARDS = 3;
 
     private final Path directory;
+    private final List<String> commonOptions;
     private final Map<String, String> uris = new HashMap<>();
     private final Deque<Runnable> shutdown = new ArrayDeque<>();
 
     /** @param directory receives the data and logs of the servers started here */
-    public ReferenceServers(Path directory) {
+    public ReferenceServers(Path directory, String... commonOptions) {
+        this.commonOptions = List.of(commonOptions);
         this.directory = directory;
     }
 
@@ -51,7 +53,10 @@ public final class ReferenceServers implements AutoCloseable {
 
     private String uri(String property, Supplier<String> start) {
         return uris.computeIfAbsent(
-                property, key -> Optional.ofNullable(System.getProperty(key)).orElseGet(start));
+                property,
+                key -> Optional.ofNullable(System.getProperty(key))
+                        .filter(_ -> commonOptions.isEmpty())
+                        .orElseGet(start));
     }
 
     private String startCluster() {
@@ -103,6 +108,7 @@ public final class ReferenceServers implements AutoCloseable {
                 new ArrayList<>(List.of(Path.of(binaries, program).toString(), "--port", port));
         command.addAll(List.of("--bind_ip", "127.0.0.1", "--nounixsocket", "--setParameter", "enableTestCommands=1"));
         command.addAll(options);
+        command.addAll(commonOptions);
         try {
             Process process = new ProcessBuilder(command)
                     .redirectErrorStream(true)

@@ -24,6 +24,7 @@ class StructureTest {
         "command",
         "node.command",
         "replication",
+        "security",
         "node",
         "sharding",
         "sharding.config",
@@ -40,7 +41,11 @@ class StructureTest {
         Stream<DynamicTest> reach = Stream.of(
                         only("org.rocksdb..", "io.ostraka.storage.."),
                         only("org.apache.ratis..", "io.ostraka.replication.raft.."),
-                        only("com.ibm.icu..", "io.ostraka.query.collation..", "io.ostraka.query.regex.."),
+                        only(
+                                "com.ibm.icu..",
+                                "io.ostraka.query.collation..",
+                                "io.ostraka.query.regex..",
+                                "io.ostraka.security.user.."),
                         only("ch.obermuhlner.math.big..", "io.ostraka.query.expression.."),
                         only("org.apache.lucene..", "io.ostraka.query.text.."),
                         only("org.tartarus.snowball..", "io.ostraka.query.text.."),

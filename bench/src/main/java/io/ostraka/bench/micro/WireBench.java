@@ -1,10 +1,10 @@
 package io.ostraka.bench.micro;
 
+import io.ostraka.command.dispatch.AccessControl;
 import io.ostraka.command.dispatch.Admission;
 import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.command.dispatch.Dispatcher;
 import io.ostraka.command.dispatch.SlowOperations;
-import io.ostraka.command.dispatch.UserDirectory;
 import io.ostraka.command.session.Sessions;
 import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawDocument;
@@ -48,7 +48,7 @@ public class WireBench {
     private final Client client = new Client(1, "127.0.0.1:1", Optional.empty(), User.NOBODY, false);
     private final Dispatcher dispatcher = new Dispatcher(
             CommandTable.of(DiagnosticSpecs.PING.handle((_, _) -> new BsonDocument())),
-            UserDirectory.OPEN,
+            AccessControl.OPEN,
             new HybridClock(Clock.SYSTEM),
             Clock.SYSTEM,
             new Operations(),

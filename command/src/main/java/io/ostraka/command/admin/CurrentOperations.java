@@ -104,6 +104,9 @@ public final class CurrentOperations {
                 .put("desc", client.connectionId() == 0 ? client.remote() : "conn" + client.connectionId())
                 .put("connectionId", (int) client.connectionId())
                 .put("client", client.remote());
+        if (client.user().digest().isPresent()) {
+            row.put("effectiveUsers", client.user().toBson());
+        }
         client.metadata().ifPresent(metadata -> {
             RawCursor application = metadata.find("application");
             if (application != null

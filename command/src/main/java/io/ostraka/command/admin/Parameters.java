@@ -14,7 +14,6 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -125,7 +124,6 @@ public final class Parameters {
     /** The parameters that members and routers share. */
     public static List<Parameter> common() {
         return List.of(
-                Parameter.fixed("authenticationMechanisms", new BsonArray()),
                 Parameter.fixed("enableTestCommands", BsonBoolean.FALSE),
                 Parameter.fixed("featureCompatibilityVersion", new BsonDocument("version", new BsonString("8.0"))),
                 Parameter.fixed("maxBSONDepth", new BsonInt32(180)),

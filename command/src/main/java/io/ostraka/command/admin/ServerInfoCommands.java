@@ -44,7 +44,6 @@ final class ServerInfoCommands {
     List<Command<?>> all() {
         return List.of(
                 DiagnosticSpecs.BUILD_INFO.handle((_, _) -> buildInfo()),
-                DiagnosticSpecs.CONNECTION_STATUS.handle((fields, _) -> connectionStatus(fields)),
                 DiagnosticSpecs.FEATURES.handle((_, _) -> new BsonDocument("js", BsonBoolean.FALSE)),
                 DiagnosticSpecs.GET_CMD_LINE_OPTS.handle((_, _) -> commandLine()),
                 DiagnosticSpecs.GET_FREE_MONITORING_STATUS.handle((_, _) -> text("state", "disabled")),
@@ -54,18 +53,12 @@ final class ServerInfoCommands {
                 AdminSpecs.LOG_ROTATE.handle((_, _) -> rotate()),
                 AdminSpecs.ROTATE_CERTIFICATES.handle((fields, _) -> rotateCertificates(fields)),
                 DiagnosticSpecs.PING.handle((_, _) -> new BsonDocument()),
-                AdminSpecs.ROLES_INFO.handle((_, _) -> none("roles")),
                 AdminSpecs.SHUTDOWN.handle((fields, _) -> shutdown(fields)),
-                AdminSpecs.USERS_INFO.handle((_, _) -> none("users")),
                 DiagnosticSpecs.WHATSMYURI.handle((_, operation) -> whoAmI(operation)));
     }
 
     private static BsonDocument text(String name, String value) {
         return new BsonDocument(name, new BsonString(value));
-    }
-
-    private static BsonDocument none(String name) {
-        return new BsonDocument(name, new BsonArray());
     }
 
     private static BsonDocument whoAmI(Operation operation) {
@@ -94,14 +87,6 @@ final class ServerInfoCommands {
                 .append("maxBsonObjectSize", new BsonInt32(16 << 20))
                 .append("storageEngines", new BsonArray(List.of(new BsonString("rocksdb"))))
                 .append("ostraka", ServerStatusCommand.ostraka(process));
-    }
-
-    private static BsonDocument connectionStatus(Fields fields) {
-        BsonDocument info = none("authenticatedUsers").append("authenticatedUserRoles", new BsonArray());
-        if (fields.bool("showPrivileges", false)) {
-            info.append("authenticatedUserPrivileges", new BsonArray());
-        }
-        return new BsonDocument("authInfo", info);
     }
 
     private BsonDocument commandLine() {

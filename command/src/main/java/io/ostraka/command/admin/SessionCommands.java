@@ -9,9 +9,12 @@ import io.ostraka.command.spec.SessionSpecs;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.User;
 import io.ostraka.core.time.Ids;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.bson.BsonBinary;
@@ -30,7 +33,7 @@ import org.bson.BsonValue;
  * </pre>
  *
  * Ending a session closes its cursors and aborts its transaction. Killing it also interrupts its operations. An empty
- * list matches all sessions; user and role patterns match none.
+ * list matches all sessions; role patterns match none.
  */
 final class SessionCommands {
     private final SessionTerminator ends;
@@ -46,7 +49,8 @@ final class SessionCommands {
 
     List<Command<?>> all() {
         return List.of(
-                SessionSpecs.START_SESSION.handle((_, _) -> start()),
+                SessionSpecs.START_SESSION.handle(
+                        (_, operation) -> start(operation.client().user())),
                 SessionSpecs.REFRESH_SESSIONS.handle((fields, _) -> each(fields, ends.sessions()::used)),
                 SessionSpecs.END_SESSIONS.handle((fields, _) -> each(fields, ends::end)),
                 SessionSpecs.KILL_SESSIONS.handle(this::kill),
@@ -54,9 +58,9 @@ final class SessionCommands {
                 SessionSpecs.KILL_ALL_SESSIONS_BY_PATTERN.handle(this::killByPattern));
     }
 
-    private BsonDocument start() {
+    private BsonDocument start(User user) {
         BsonDocument id = new BsonDocument("id", new BsonBinary(ids.uuid()));
-        ends.sessions().used(RawDocument.of(id));
+        ends.sessions().used(user.session(RawDocument.of(id)));
         return new BsonDocument("id", id).append("timeoutMinutes", new BsonInt32((int)
                 ends.sessions().timeout().toMinutes()));
     }
@@ -87,8 +91,8 @@ final class SessionCommands {
     }
 
     private BsonDocument killAll(Fields fields, Operation operation) {
-        boolean everybody = list(fields, "users").isEmpty();
-        ends.killIf(_ -> everybody, operation);
+        List<BsonValue> users = list(fields, "users");
+        ends.killIf(users.isEmpty() ? _ -> true : ownedBy(users), operation);
         killedHere.accept(operation);
         return new BsonDocument();
     }
@@ -118,6 +122,21 @@ final class SessionCommands {
                 return own != null && own.value().equals(user);
             };
         }
-        return _ -> pattern.isEmpty();
+        return pattern.isArray("users") ? ownedBy(pattern.getArray("users")) : _ -> pattern.isEmpty();
+    }
+
+    private static Predicate<RawDocument> ownedBy(List<BsonValue> users) {
+        Set<BsonValue> digests = new HashSet<>();
+        for (BsonValue value : users) {
+            if (!(value instanceof BsonDocument user && user.isString("user") && user.isString("db"))) {
+                throw TYPE_MISMATCH.because("A user must have the form {user: name, db: database}");
+            }
+            User.authenticated(
+                            user.getString("user").getValue(),
+                            user.getString("db").getValue())
+                    .digest()
+                    .ifPresent(digests::add);
+        }
+        return lsid -> digests.contains(lsid.get("uid"));
     }
 }

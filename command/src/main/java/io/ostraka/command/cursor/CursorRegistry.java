@@ -11,6 +11,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.User;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.wire.server.ServerResources;
@@ -142,6 +143,11 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
         return entry != null && entry.namespace.equals(namespace) && kill(id);
     }
 
+    /** Returns the user who opened a cursor. */
+    public Optional<User> owner(long id) {
+        return Optional.ofNullable(open.get(id)).map(entry -> entry.owner);
+    }
+
     /** Ends all cursors of a session. */
     public void killSession(RawDocument lsid) {
         killIf(entry -> entry.lsid.filter(lsid::equals).isPresent());
@@ -198,12 +204,14 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
         private final OptionalLong transaction;
         private final RawDocument opened;
         private final boolean noTimeout;
+        private final User owner;
         private volatile long usedAt;
         private volatile Operation user;
         private boolean ended;
         private final MemoryBudget.Reservation memory = MemoryBudget.HEAP.open(MemoryBudget.Use.RETAINED);
 
         Entry(OpenCursor cursor, String namespace, Operation opener, boolean noTimeout) {
+            owner = opener.client().user();
             this.cursor = cursor;
             this.namespace = namespace;
             this.lsid = opener.options().lsid();

@@ -12,8 +12,14 @@ public record CommandRequirements(String action, Scope scope, boolean adminOnly,
     public enum Scope {
         /** No authentication is required. */
         NONE,
+        /** Any authenticated user may run the command. */
+        AUTHENTICATED,
         COLLECTION,
         DATABASE,
+        /** The collection whose full name is the command's first value. */
+        NAMED_COLLECTION,
+        /** The database that the command's first value names. */
+        NAMED_DATABASE,
         CLUSTER
     }
 
@@ -55,5 +61,15 @@ public record CommandRequirements(String action, Scope scope, boolean adminOnly,
     /** For commands between processes of one cluster. */
     public static CommandRequirements internal(Kind kind) {
         return new CommandRequirements("internal", Scope.CLUSTER, false, true, kind);
+    }
+
+    /** Returns these requirements with the privilege on another resource. */
+    public CommandRequirements on(Scope resource) {
+        return new CommandRequirements(action, resource, adminOnly, internal, kind);
+    }
+
+    /** Whether the command concerns something other than the database that it is sent to. */
+    public boolean isClusterWide() {
+        return scope == Scope.CLUSTER || (adminOnly && scope != Scope.AUTHENTICATED);
     }
 }

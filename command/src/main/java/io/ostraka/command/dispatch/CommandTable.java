@@ -22,12 +22,7 @@ public final class CommandTable {
     /** Unsupported commands, with the reason or an alternative. */
     private static final Map<String, String> NEVER = never(Map.of(
             "Server-side JavaScript is not supported; use an aggregation pipeline", "mapReduce mapreduce",
-            "Access control is not implemented",
-                    "authenticate createRole createUser dropAllRolesFromDatabase dropAllUsersFromDatabase dropRole dropUser"
-                            + " getAuditConfig grantPrivilegesToRole grantRolesToRole grantRolesToUser"
-                            + " invalidateUserCache logApplicationMessage logout revokePrivilegesFromRole"
-                            + " revokeRolesFromRole revokeRolesFromUser saslContinue saslStart"
-                            + " setAuditConfig updateRole updateUser",
+            "Audit filters are not supported", "getAuditConfig setAuditConfig",
             "Queryable Encryption is not supported; use client-side field level encryption",
                     "cleanupStructuredEncryptionData compactStructuredEncryptionData"));
 

@@ -62,7 +62,7 @@ public final class Dispatcher {
             ErrorCode.NOT_PRIMARY_OR_SECONDARY);
 
     private final CommandTable table;
-    private final Permissions users;
+    private final AccessControl access;
     private final ClusterTimeSource time;
     private final Clock clock;
     private final Operations operations;
@@ -79,19 +79,19 @@ public final class Dispatcher {
     /** Creates a dispatcher without default concerns. */
     public Dispatcher(
             CommandTable table,
-            Permissions users,
+            AccessControl access,
             ClusterTimeSource time,
             Clock clock,
             Operations operations,
             SlowOperations slow,
             Admission admission,
             KnownSessions sessions) {
-        this(table, users, time, clock, operations, slow, admission, sessions, DefaultConcerns.NONE);
+        this(table, access, time, clock, operations, slow, admission, sessions, DefaultConcerns.NONE);
     }
 
     public Dispatcher(
             CommandTable table,
-            Permissions users,
+            AccessControl access,
             ClusterTimeSource time,
             Clock clock,
             Operations operations,
@@ -101,7 +101,7 @@ public final class Dispatcher {
             DefaultConcerns concerns) {
         this.concerns = concerns;
         this.table = table;
-        this.users = users;
+        this.access = access;
         this.time = time;
         this.clock = clock;
         this.operations = operations;
@@ -186,6 +186,21 @@ public final class Dispatcher {
         }
         String spelling = sent.firstName() == null ? "" : sent.firstName();
         Command<?> command = table.get(spelling);
+        Fields fields = new Fields(command.name(), own.database(), sent, message.sequences());
+        return access.run(
+                command,
+                fields,
+                client,
+                (body, sender) -> runAuthorized(command, fields.withBody(body), own, sender, killed));
+    }
+
+    private RawDocument runAuthorized(
+            Command<?> command,
+            Fields authorized,
+            GenericFields own,
+            Client client,
+            CompletableFuture<CommandException> killed) {
+        RawDocument sent = authorized.body();
         if (own.apiStrict() && !client.ofCluster()) {
             StableApi.check(command.name(), sent);
         }
@@ -199,12 +214,12 @@ public final class Dispatcher {
         GenericFields generic = changed.map(GenericFields::parse).orElse(own);
         String database = generic.database();
         String namespace = namespace(command, body, database);
-        checkAllowed(command, namespace, database, client);
+        checkAllowed(command, database, client);
         if (!client.ofCluster()) {
             if (OF_USERS.contains(command.name())) {
                 rules.checkWrite("");
             } else if (command.needs().kind() == CommandRequirements.Kind.WRITE
-                    && command.needs().scope() != CommandRequirements.Scope.CLUSTER) {
+                    && !command.needs().isClusterWide()) {
                 rules.checkWrite(database);
             }
             Concerns.check(command, generic.options());
@@ -213,18 +228,19 @@ public final class Dispatcher {
             throw OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
                     "Cannot run '%s' in a multi-document transaction.", command.name());
         }
-        generic.options().lsid().ifPresent(sessions::used);
+        Operation.Options options = generic.options().ownedBy(client.user());
+        options.lsid().ifPresent(sessions::used);
         long started = clock.nanos();
         Operation operation = new Operation(
                 operations.nextId(),
                 client,
                 command.name(),
-                body,
-                generic.options(),
+                Secrets.redact(command.name(), body),
+                options,
                 Deadline.in(clock, generic.maxTimeMillis()),
                 started,
                 killed);
-        Fields fields = new Fields(command.name(), database, body, message.sequences());
+        Fields fields = authorized.withBody(body);
         if (fields.bool("help", false) && body.find("help") != null) {
             return help(command);
         }
@@ -320,7 +336,7 @@ public final class Dispatcher {
 
     /** Returns the command's collection or database, or an empty string for the cluster. */
     private static String namespace(Command<?> command, RawDocument body, String database) {
-        if (command.needs().scope() == CommandRequirements.Scope.CLUSTER) {
+        if (command.needs().isClusterWide()) {
             return "";
         }
         RawCursor own = body.cursor();
@@ -329,7 +345,7 @@ public final class Dispatcher {
         return named ? database + "." + own.string() : database;
     }
 
-    private void checkAllowed(Command<?> command, String namespace, String database, Client client) {
+    private void checkAllowed(Command<?> command, String database, Client client) {
         CommandRequirements needs = command.needs();
         if (needs.internal() && !client.ofCluster()) {
             throw UNAUTHORIZED.because(
@@ -338,9 +354,6 @@ public final class Dispatcher {
         }
         if (needs.adminOnly() && !database.equals("admin")) {
             throw UNAUTHORIZED.because("%s may only be run against the admin database.", command.name());
-        }
-        if (needs.scope() != CommandRequirements.Scope.NONE && !users.mayRun(client.user(), needs, namespace)) {
-            throw UNAUTHORIZED.because("not authorized on %s to execute command %s", database, command.name());
         }
     }
 

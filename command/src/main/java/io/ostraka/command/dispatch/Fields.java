@@ -12,6 +12,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,9 @@ public final class Fields {
             "$attempt",
             QueryRules.FIELD,
             "$ostraka");
+
+    private static final Set<String> INTERNAL =
+            Set.of("shardVersion", "databaseVersion", "$transaction", "$snapshot", "$attempt");
 
     private final String command;
     private final String database;
@@ -145,6 +149,22 @@ public final class Fields {
     /** Whether a field is one that every command may carry. */
     public static boolean isGeneric(String name) {
         return GENERIC.contains(name);
+    }
+
+    /** The names of the document sequences sent beside the body. */
+    public Set<String> sequenceNames() {
+        return sequences.keySet();
+    }
+
+    /** Whether the request has a field that only routers and members send. */
+    public boolean hasInternalField() {
+        return !Collections.disjoint(INTERNAL, names);
+    }
+
+    /** Returns the fields of a rewritten request. */
+    @SuppressWarnings("ReferenceEquality") // Comparing the bytes would slow every request.
+    Fields withBody(RawDocument other) {
+        return other == body ? this : new Fields(command, database, other, sequences);
     }
 
     public String database() {

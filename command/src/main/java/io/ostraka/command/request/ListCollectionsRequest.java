@@ -1,14 +1,13 @@
 package io.ostraka.command.request;
 
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.core.bson.RawDocument;
 import java.util.OptionalInt;
 
 /** {@code listCollections}. */
 public record ListCollectionsRequest(String database, RawDocument filter, boolean nameOnly, OptionalInt batchSize) {
     public static ListCollectionsRequest parse(Fields fields) {
-        IgnoredOptions.acceptBoolean(fields, "authorizedCollections");
+        fields.bool("authorizedCollections", false); // Access control turns this into a filter.
         OptionalInt batchSize = fields.document("cursor")
                 .map(options -> fields.nested("cursor", options).count("batchSize"))
                 .orElse(OptionalInt.empty());

@@ -1,13 +1,12 @@
 package io.ostraka.command.request;
 
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.core.bson.RawDocument;
 
 /** {@code listDatabases}. */
 public record ListDatabasesRequest(RawDocument filter, boolean nameOnly) {
     public static ListDatabasesRequest parse(Fields fields) {
-        IgnoredOptions.acceptBoolean(fields, "authorizedDatabases");
+        fields.bool("authorizedDatabases", false); // Access control turns this into a filter.
         return new ListDatabasesRequest(
                 fields.document("filter").orElse(RawDocument.EMPTY), fields.bool("nameOnly", false));
     }

@@ -4,7 +4,6 @@ import static io.ostraka.command.dispatch.CommandRequirements.Kind.CONTROL;
 import static io.ostraka.command.dispatch.CommandRequirements.Kind.STATELESS;
 import static io.ostraka.command.dispatch.CommandRequirements.Kind.WRITE;
 import static io.ostraka.command.dispatch.CommandRequirements.admin;
-import static io.ostraka.command.dispatch.CommandRequirements.database;
 import static io.ostraka.command.dispatch.CommandRequirements.read;
 
 import io.ostraka.command.dispatch.CommandSpec;
@@ -14,14 +13,14 @@ import org.jspecify.annotations.NullMarked;
 /** Declarations of server administration commands. */
 @NullMarked
 public final class AdminSpecs {
-    public static final CommandSpec<Fields> AUTO_COMPACT = CommandSpec.of("autoCompact", admin("autoCompact", CONTROL));
+    public static final CommandSpec<Fields> AUTO_COMPACT = CommandSpec.of("autoCompact", admin("compact", CONTROL));
     public static final CommandSpec<Fields> COMPACT = CommandSpec.of("compact", read("compact"));
     public static final CommandSpec<Fields> CONFIGURE_FAIL_POINT =
-            CommandSpec.of("configureFailPoint", admin("configureFailPoint", CONTROL));
+            CommandSpec.of("configureFailPoint", admin("setParameter", CONTROL));
     public static final CommandSpec<Fields> DROP_CONNECTIONS =
             CommandSpec.of("dropConnections", admin("dropConnections", CONTROL));
     public static final CommandSpec<Fields> FSYNC = CommandSpec.of("fsync", admin("fsync", CONTROL));
-    public static final CommandSpec<Fields> FSYNC_UNLOCK = CommandSpec.of("fsyncUnlock", admin("fsyncUnlock", CONTROL));
+    public static final CommandSpec<Fields> FSYNC_UNLOCK = CommandSpec.of("fsyncUnlock", admin("unlock", CONTROL));
     public static final CommandSpec<Fields> GET_CLUSTER_PARAMETER =
             CommandSpec.of("getClusterParameter", admin("getClusterParameter", STATELESS));
     public static final CommandSpec<Fields> GET_DEFAULT_RW_CONCERN =
@@ -31,8 +30,8 @@ public final class AdminSpecs {
     public static final CommandSpec<Fields> KILL_OP = CommandSpec.of("killOp", admin("killop", CONTROL));
     public static final CommandSpec<Fields> LOG_ROTATE = CommandSpec.of("logRotate", admin("logRotate", CONTROL));
     public static final CommandSpec<Fields> REMOVE_QUERY_SETTINGS =
-            CommandSpec.of("removeQuerySettings", admin("removeQuerySettings", WRITE));
-    public static final CommandSpec<Fields> ROLES_INFO = CommandSpec.of("rolesInfo", database("viewRole", STATELESS));
+            CommandSpec.of("removeQuerySettings", admin("querySettings", WRITE));
+
     public static final CommandSpec<Fields> ROTATE_CERTIFICATES =
             CommandSpec.of("rotateCertificates", admin("rotateCertificates", CONTROL));
     public static final CommandSpec<Fields> SET_CLUSTER_PARAMETER =
@@ -44,11 +43,10 @@ public final class AdminSpecs {
     public static final CommandSpec<Fields> SET_PARAMETER =
             CommandSpec.of("setParameter", admin("setParameter", CONTROL));
     public static final CommandSpec<Fields> SET_QUERY_SETTINGS =
-            CommandSpec.of("setQuerySettings", admin("setQuerySettings", WRITE));
+            CommandSpec.of("setQuerySettings", admin("querySettings", WRITE));
     public static final CommandSpec<Fields> SET_USER_WRITE_BLOCK_MODE =
             CommandSpec.of("setUserWriteBlockMode", admin("setUserWriteBlockMode", WRITE));
     public static final CommandSpec<Fields> SHUTDOWN = CommandSpec.of("shutdown", admin("shutdown", CONTROL));
-    public static final CommandSpec<Fields> USERS_INFO = CommandSpec.of("usersInfo", database("viewUser", STATELESS));
 
     private AdminSpecs() {}
 }

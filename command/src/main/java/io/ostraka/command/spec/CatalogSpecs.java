@@ -59,8 +59,9 @@ public final class CatalogSpecs {
     public static final CommandSpec<PlanCacheRequest> PLAN_CACHE_SET_FILTER =
             CommandSpec.of("planCacheSetFilter", read("planCacheIndexFilter")).withParser(PlanCacheRequest::parse);
     public static final CommandSpec<Fields> RE_INDEX = CommandSpec.of("reIndex", write("reIndex"));
-    public static final CommandSpec<RenameRequest> RENAME_COLLECTION =
-            CommandSpec.of("renameCollection", admin("renameCollection", WRITE)).withParser(RenameRequest::parse);
+    public static final CommandSpec<RenameRequest> RENAME_COLLECTION = CommandSpec.of(
+                    "renameCollection", admin("renameCollectionSameDB", WRITE))
+            .withParser(RenameRequest::parse);
     public static final CommandSpec<Fields> SET_INDEX_COMMIT_QUORUM =
             CommandSpec.of("setIndexCommitQuorum", write("createIndex"));
 

@@ -31,7 +31,7 @@ public final class CrudSpecs {
             CommandSpec.of("aggregate", read("find")).withParser(AggregateRequest::parse);
     public static final CommandSpec<Fields> APPLY_OPS = CommandSpec.of("applyOps", admin("applyOps", WRITE));
     public static final CommandSpec<BulkWriteRequest> BULK_WRITE =
-            CommandSpec.of("bulkWrite", admin("bulkWrite", WRITE)).withParser(BulkWriteRequest::parse);
+            CommandSpec.of("bulkWrite", admin("insert", WRITE)).withParser(BulkWriteRequest::parse);
     public static final CommandSpec<CountRequest> COUNT =
             CommandSpec.of("count", read("find")).withParser(CountRequest::parse);
     public static final CommandSpec<DeleteRequest> DELETE =

@@ -9,6 +9,7 @@ import static io.ostraka.command.dispatch.CommandRequirements.cluster;
 import static io.ostraka.command.dispatch.CommandRequirements.database;
 import static io.ostraka.command.dispatch.CommandRequirements.read;
 
+import io.ostraka.command.dispatch.CommandRequirements.Scope;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.ValidateMetadataRequest;
@@ -23,20 +24,21 @@ public final class DiagnosticSpecs {
             CommandSpec.of("connPoolStats", cluster("connPoolStats", STATELESS));
     public static final CommandSpec<Fields> CONNECTION_STATUS = CommandSpec.of("connectionStatus", NOTHING);
     public static final CommandSpec<Fields> CURRENT_OP = CommandSpec.of("currentOp", admin("inprog", CONTROL));
-    public static final CommandSpec<Fields> DATA_SIZE = CommandSpec.of("dataSize", database("find", READ), "datasize");
+    public static final CommandSpec<Fields> DATA_SIZE =
+            CommandSpec.of("dataSize", database("find", READ).on(Scope.NAMED_COLLECTION), "datasize");
     public static final CommandSpec<Fields> DB_HASH = CommandSpec.of("dbHash", database("dbHash", READ), "dbhash");
     public static final CommandSpec<Fields> DB_STATS = CommandSpec.of("dbStats", database("dbStats", READ), "dbstats");
-    public static final CommandSpec<Fields> FEATURES = CommandSpec.of("features", NOTHING);
+    public static final CommandSpec<Fields> FEATURES = CommandSpec.of("features", NOTHING.on(Scope.AUTHENTICATED));
     public static final CommandSpec<Fields> GET_CMD_LINE_OPTS =
-            CommandSpec.of("getCmdLineOpts", admin("serverStatus", STATELESS));
+            CommandSpec.of("getCmdLineOpts", admin("getCmdLineOpts", STATELESS));
     public static final CommandSpec<Fields> GET_FREE_MONITORING_STATUS =
             CommandSpec.of("getFreeMonitoringStatus", admin("serverStatus", STATELESS));
-    public static final CommandSpec<Fields> GET_LOG = CommandSpec.of("getLog", admin("serverStatus", STATELESS));
+    public static final CommandSpec<Fields> GET_LOG = CommandSpec.of("getLog", admin("getLog", STATELESS));
     public static final CommandSpec<Fields> HELLO = CommandSpec.of("hello", NOTHING);
     public static final CommandSpec<Fields> HOST_INFO = CommandSpec.of("hostInfo", cluster("hostInfo", STATELESS));
     public static final CommandSpec<Fields> IS_MASTER = CommandSpec.of("isMaster", NOTHING, "ismaster");
     public static final CommandSpec<Fields> LIST_COMMANDS = CommandSpec.of("listCommands", NOTHING);
-    public static final CommandSpec<Fields> LOCK_INFO = CommandSpec.of("lockInfo", admin("lockInfo", STATELESS));
+    public static final CommandSpec<Fields> LOCK_INFO = CommandSpec.of("lockInfo", admin("serverStatus", STATELESS));
     public static final CommandSpec<Fields> PING = CommandSpec.of("ping", NOTHING);
     public static final CommandSpec<Fields> PROFILE = CommandSpec.of("profile", database("enableProfiler", CONTROL));
     public static final CommandSpec<Fields> SERVER_STATUS =

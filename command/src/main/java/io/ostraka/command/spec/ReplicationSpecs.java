@@ -17,27 +17,27 @@ public final class ReplicationSpecs {
     public static final CommandSpec<Fields> APPEND_OPLOG_NOTE =
             CommandSpec.of("appendOplogNote", admin("appendOplogNote", WRITE));
     public static final CommandSpec<Fields> REPL_SET_ABORT_PRIMARY_CATCH_UP =
-            CommandSpec.of("replSetAbortPrimaryCatchUp", admin("replSetAbortPrimaryCatchUp", STATELESS));
+            CommandSpec.of("replSetAbortPrimaryCatchUp", admin("replSetStateChange", STATELESS));
     public static final CommandSpec<Fields> REPL_SET_FREEZE =
-            CommandSpec.of("replSetFreeze", admin("replSetFreeze", CONTROL));
+            CommandSpec.of("replSetFreeze", admin("replSetStateChange", CONTROL));
     public static final CommandSpec<Fields> REPL_SET_GET_CONFIG =
             CommandSpec.of("replSetGetConfig", admin("replSetGetConfig", STATELESS));
     public static final CommandSpec<Fields> REPL_SET_GET_RBID =
-            CommandSpec.of("replSetGetRBID", admin("replSetGetRBID", STATELESS));
+            CommandSpec.of("replSetGetRBID", admin("internal", STATELESS));
     public static final CommandSpec<Fields> REPL_SET_GET_STATUS =
             CommandSpec.of("replSetGetStatus", admin("replSetGetStatus", STATELESS));
     public static final CommandSpec<Fields> REPL_SET_INITIATE =
-            CommandSpec.of("replSetInitiate", admin("replSetInitiate", CONTROL));
+            CommandSpec.of("replSetInitiate", admin("replSetConfigure", CONTROL));
     public static final CommandSpec<Fields> REPL_SET_MAINTENANCE =
-            CommandSpec.of("replSetMaintenance", admin("replSetMaintenance", STATELESS));
+            CommandSpec.of("replSetMaintenance", admin("replSetStateChange", STATELESS));
     public static final CommandSpec<Fields> REPL_SET_RECONFIG =
-            CommandSpec.of("replSetReconfig", admin("replSetReconfig", CONTROL));
+            CommandSpec.of("replSetReconfig", admin("replSetConfigure", CONTROL));
     public static final CommandSpec<Fields> REPL_SET_RESIZE_OPLOG =
             CommandSpec.of("replSetResizeOplog", admin("replSetResizeOplog", STATELESS));
     public static final CommandSpec<Fields> REPL_SET_STEP_DOWN =
-            CommandSpec.of("replSetStepDown", admin("replSetStepDown", CONTROL));
+            CommandSpec.of("replSetStepDown", admin("replSetStateChange", CONTROL));
     public static final CommandSpec<Fields> REPL_SET_SYNC_FROM =
-            CommandSpec.of("replSetSyncFrom", admin("replSetSyncFrom", STATELESS));
+            CommandSpec.of("replSetSyncFrom", admin("replSetStateChange", STATELESS));
 
     private ReplicationSpecs() {}
 }

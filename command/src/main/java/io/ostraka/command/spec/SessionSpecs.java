@@ -12,11 +12,14 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class SessionSpecs {
     public static final CommandSpec<Fields> ABORT_TRANSACTION = CommandSpec.of(
-            "abortTransaction", new CommandRequirements("none", CommandRequirements.Scope.NONE, true, false, CONTROL));
+            "abortTransaction",
+            new CommandRequirements("none", CommandRequirements.Scope.AUTHENTICATED, true, false, CONTROL));
     public static final CommandSpec<Fields> COMMIT_TRANSACTION = CommandSpec.of(
-            "commitTransaction", new CommandRequirements("none", CommandRequirements.Scope.NONE, true, false, CONTROL));
+            "commitTransaction",
+            new CommandRequirements("none", CommandRequirements.Scope.AUTHENTICATED, true, false, CONTROL));
     public static final CommandSpec<Fields> END_SESSIONS = CommandSpec.of(
-            "endSessions", new CommandRequirements("none", CommandRequirements.Scope.NONE, false, false, CONTROL));
+            "endSessions",
+            new CommandRequirements("none", CommandRequirements.Scope.AUTHENTICATED, false, false, CONTROL));
     public static final CommandSpec<Fields> KILL_ALL_SESSIONS =
             CommandSpec.of("killAllSessions", cluster("killAnySession", CONTROL));
     public static final CommandSpec<Fields> KILL_ALL_SESSIONS_BY_PATTERN =
@@ -24,9 +27,11 @@ public final class SessionSpecs {
     public static final CommandSpec<Fields> KILL_SESSIONS =
             CommandSpec.of("killSessions", cluster("killAnySession", CONTROL));
     public static final CommandSpec<Fields> REFRESH_SESSIONS = CommandSpec.of(
-            "refreshSessions", new CommandRequirements("none", CommandRequirements.Scope.NONE, false, false, CONTROL));
+            "refreshSessions",
+            new CommandRequirements("none", CommandRequirements.Scope.AUTHENTICATED, false, false, CONTROL));
     public static final CommandSpec<Fields> START_SESSION = CommandSpec.of(
-            "startSession", new CommandRequirements("none", CommandRequirements.Scope.NONE, false, false, CONTROL));
+            "startSession",
+            new CommandRequirements("none", CommandRequirements.Scope.AUTHENTICATED, false, false, CONTROL));
 
     private SessionSpecs() {}
 }

@@ -8,6 +8,7 @@ import static io.ostraka.command.dispatch.CommandRequirements.NOTHING;
 import static io.ostraka.command.dispatch.CommandRequirements.admin;
 import static io.ostraka.command.dispatch.CommandRequirements.database;
 
+import io.ostraka.command.dispatch.CommandRequirements.Scope;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
 import org.jspecify.annotations.NullMarked;
@@ -15,100 +16,114 @@ import org.jspecify.annotations.NullMarked;
 /** Declarations of sharding commands. */
 @NullMarked
 public final class ShardingSpecs {
-    public static final CommandSpec<Fields> ABORT_MOVE_COLLECTION =
-            CommandSpec.of("abortMoveCollection", admin("abortMoveCollection", WRITE), "abortmovecollection");
-    public static final CommandSpec<Fields> ABORT_RESHARD_COLLECTION =
-            CommandSpec.of("abortReshardCollection", admin("abortReshardCollection", WRITE), "abortreshardcollection");
-    public static final CommandSpec<Fields> ABORT_UNSHARD_COLLECTION =
-            CommandSpec.of("abortUnshardCollection", admin("abortUnshardCollection", WRITE), "abortunshardcollection");
+    public static final CommandSpec<Fields> ABORT_MOVE_COLLECTION = CommandSpec.of(
+            "abortMoveCollection", admin("moveCollection", WRITE).on(Scope.NAMED_COLLECTION), "abortmovecollection");
+    public static final CommandSpec<Fields> ABORT_RESHARD_COLLECTION = CommandSpec.of(
+            "abortReshardCollection",
+            admin("reshardCollection", WRITE).on(Scope.NAMED_COLLECTION),
+            "abortreshardcollection");
+    public static final CommandSpec<Fields> ABORT_UNSHARD_COLLECTION = CommandSpec.of(
+            "abortUnshardCollection",
+            admin("unshardCollection", WRITE).on(Scope.NAMED_COLLECTION),
+            "abortunshardcollection");
     public static final CommandSpec<Fields> ADD_SHARD =
             CommandSpec.of("addShard", admin("addShard", WRITE), "addshard");
     public static final CommandSpec<Fields> ADD_SHARD_TO_ZONE =
-            CommandSpec.of("addShardToZone", admin("addShardToZone", WRITE), "addshardtozone");
+            CommandSpec.of("addShardToZone", admin("enableSharding", WRITE), "addshardtozone");
     public static final CommandSpec<Fields> ANALYZE_SHARD_KEY =
-            CommandSpec.of("analyzeShardKey", admin("analyzeShardKey", READ));
+            CommandSpec.of("analyzeShardKey", admin("analyzeShardKey", READ).on(Scope.NAMED_COLLECTION));
     public static final CommandSpec<Fields> BALANCER_COLLECTION_STATUS = CommandSpec.of(
-            "balancerCollectionStatus", admin("balancerCollectionStatus", READ), "balancercollectionstatus");
+            "balancerCollectionStatus",
+            admin("enableSharding", READ).on(Scope.NAMED_COLLECTION),
+            "balancercollectionstatus");
     public static final CommandSpec<Fields> BALANCER_START =
-            CommandSpec.of("balancerStart", admin("balancerStart", CONTROL), "balancerstart");
+            CommandSpec.of("balancerStart", admin("update", CONTROL), "balancerstart");
     public static final CommandSpec<Fields> BALANCER_STATUS =
-            CommandSpec.of("balancerStatus", admin("balancerStatus", READ), "balancerstatus");
+            CommandSpec.of("balancerStatus", admin("find", READ), "balancerstatus");
     public static final CommandSpec<Fields> BALANCER_STOP =
-            CommandSpec.of("balancerStop", admin("balancerStop", CONTROL), "balancerstop");
+            CommandSpec.of("balancerStop", admin("update", CONTROL), "balancerstop");
     public static final CommandSpec<Fields> CHECK_METADATA_CONSISTENCY =
             CommandSpec.of("checkMetadataConsistency", database("checkMetadataConsistency", READ));
     public static final CommandSpec<Fields> CHECK_SHARDING_INDEX =
-            CommandSpec.of("checkShardingIndex", admin("find", READ));
+            CommandSpec.of("checkShardingIndex", admin("find", READ).on(Scope.NAMED_COLLECTION));
     public static final CommandSpec<Fields> CLEANUP_ORPHANED =
             CommandSpec.of("cleanupOrphaned", admin("cleanupOrphaned", WRITE));
     public static final CommandSpec<Fields> CLEANUP_RESHARD_COLLECTION = CommandSpec.of(
-            "cleanupReshardCollection", admin("cleanupReshardCollection", WRITE), "cleanupreshardcollection");
-    public static final CommandSpec<Fields> CLEAR_JUMBO_FLAG =
-            CommandSpec.of("clearJumboFlag", admin("clearJumboFlag", WRITE), "clearjumboflag");
+            "cleanupReshardCollection",
+            admin("reshardCollection", WRITE).on(Scope.NAMED_COLLECTION),
+            "cleanupreshardcollection");
+    public static final CommandSpec<Fields> CLEAR_JUMBO_FLAG = CommandSpec.of(
+            "clearJumboFlag", admin("clearJumboFlag", WRITE).on(Scope.NAMED_COLLECTION), "clearjumboflag");
     public static final CommandSpec<Fields> COMMIT_RESHARD_COLLECTION = CommandSpec.of(
-            "commitReshardCollection", admin("commitReshardCollection", WRITE), "commitreshardcollection");
+            "commitReshardCollection",
+            admin("reshardCollection", WRITE).on(Scope.NAMED_COLLECTION),
+            "commitreshardcollection");
     public static final CommandSpec<Fields> COMMIT_SHARD_REMOVAL =
-            CommandSpec.of("commitShardRemoval", admin("commitShardRemoval", WRITE), "commitshardremoval");
+            CommandSpec.of("commitShardRemoval", admin("removeShard", WRITE), "commitshardremoval");
     public static final CommandSpec<Fields> CONFIGURE_COLLECTION_BALANCING = CommandSpec.of(
             "configureCollectionBalancing",
-            admin("configureCollectionBalancing", WRITE),
+            admin("moveChunk", WRITE).on(Scope.NAMED_COLLECTION),
             "configurecollectionbalancing");
-    public static final CommandSpec<Fields> CONFIGURE_QUERY_ANALYZER =
-            CommandSpec.of("configureQueryAnalyzer", admin("configureQueryAnalyzer", WRITE));
+    public static final CommandSpec<Fields> CONFIGURE_QUERY_ANALYZER = CommandSpec.of(
+            "configureQueryAnalyzer", admin("configureQueryAnalyzer", WRITE).on(Scope.NAMED_COLLECTION));
     public static final CommandSpec<Fields> ENABLE_SHARDING =
-            CommandSpec.of("enableSharding", admin("enableSharding", WRITE), "enablesharding");
+            CommandSpec.of("enableSharding", admin("enableSharding", WRITE).on(Scope.NAMED_DATABASE), "enablesharding");
     public static final CommandSpec<Fields> FLUSH_ROUTER_CONFIG =
             CommandSpec.of("flushRouterConfig", admin("flushRouterConfig", CONTROL), "flushrouterconfig");
-    public static final CommandSpec<Fields> GET_DATABASE_VERSION =
-            CommandSpec.of("getDatabaseVersion", admin("getDatabaseVersion", READ));
+    public static final CommandSpec<Fields> GET_DATABASE_VERSION = CommandSpec.of(
+            "getDatabaseVersion", admin("getDatabaseVersion", READ).on(Scope.NAMED_DATABASE));
     public static final CommandSpec<Fields> GET_SHARD_MAP =
             CommandSpec.of("getShardMap", admin("getShardMap", READ), "getshardmap");
     public static final CommandSpec<Fields> GET_SHARD_VERSION =
-            CommandSpec.of("getShardVersion", admin("getShardVersion", READ));
+            CommandSpec.of("getShardVersion", admin("getShardVersion", READ).on(Scope.NAMED_COLLECTION));
     public static final CommandSpec<Fields> GET_TRANSITION_TO_DEDICATED_CONFIG_SERVER_STATUS = CommandSpec.of(
             "getTransitionToDedicatedConfigServerStatus",
-            admin("getTransitionToDedicatedConfigServerStatus", READ),
+            admin("transitionToDedicatedConfigServer", READ),
             "gettransitiontodedicatedconfigserverstatus");
     public static final CommandSpec<Fields> ISDBGRID = CommandSpec.of("isdbgrid", NOTHING);
     public static final CommandSpec<Fields> LIST_SHARDS =
             CommandSpec.of("listShards", admin("listShards", READ), "listshards");
-    public static final CommandSpec<Fields> MERGE_ALL_CHUNKS_ON_SHARD =
-            CommandSpec.of("mergeAllChunksOnShard", admin("mergeAllChunksOnShard", WRITE), "mergeallchunksonshard");
+    public static final CommandSpec<Fields> MERGE_ALL_CHUNKS_ON_SHARD = CommandSpec.of(
+            "mergeAllChunksOnShard", admin("splitChunk", WRITE).on(Scope.NAMED_COLLECTION), "mergeallchunksonshard");
     public static final CommandSpec<Fields> MERGE_CHUNKS =
-            CommandSpec.of("mergeChunks", admin("mergeChunks", WRITE), "mergechunks");
+            CommandSpec.of("mergeChunks", admin("splitChunk", WRITE).on(Scope.NAMED_COLLECTION), "mergechunks");
     public static final CommandSpec<Fields> MOVE_CHUNK =
-            CommandSpec.of("moveChunk", admin("moveChunk", WRITE), "movechunk");
-    public static final CommandSpec<Fields> MOVE_COLLECTION =
-            CommandSpec.of("moveCollection", admin("moveCollection", WRITE), "movecollection");
+            CommandSpec.of("moveChunk", admin("moveChunk", WRITE).on(Scope.NAMED_COLLECTION), "movechunk");
+    public static final CommandSpec<Fields> MOVE_COLLECTION = CommandSpec.of(
+            "moveCollection", admin("moveCollection", WRITE).on(Scope.NAMED_COLLECTION), "movecollection");
     public static final CommandSpec<Fields> MOVE_PRIMARY =
-            CommandSpec.of("movePrimary", admin("movePrimary", WRITE), "moveprimary");
+            CommandSpec.of("movePrimary", admin("moveChunk", WRITE).on(Scope.NAMED_DATABASE), "moveprimary");
     public static final CommandSpec<Fields> MOVE_RANGE =
-            CommandSpec.of("moveRange", admin("moveRange", WRITE), "moverange");
+            CommandSpec.of("moveRange", admin("moveChunk", WRITE).on(Scope.NAMED_COLLECTION), "moverange");
     public static final CommandSpec<Fields> NETSTAT = CommandSpec.of("netstat", admin("netstat", STATELESS));
     public static final CommandSpec<Fields> REFINE_COLLECTION_SHARD_KEY = CommandSpec.of(
-            "refineCollectionShardKey", admin("refineCollectionShardKey", WRITE), "refinecollectionshardkey");
+            "refineCollectionShardKey",
+            admin("refineCollectionShardKey", WRITE).on(Scope.NAMED_COLLECTION),
+            "refinecollectionshardkey");
     public static final CommandSpec<Fields> REMOVE_SHARD =
             CommandSpec.of("removeShard", admin("removeShard", WRITE), "removeshard");
     public static final CommandSpec<Fields> REMOVE_SHARD_FROM_ZONE =
-            CommandSpec.of("removeShardFromZone", admin("removeShardFromZone", WRITE), "removeshardfromzone");
-    public static final CommandSpec<Fields> RESHARD_COLLECTION =
-            CommandSpec.of("reshardCollection", admin("reshardCollection", WRITE), "reshardcollection");
-    public static final CommandSpec<Fields> SET_ALLOW_MIGRATIONS =
-            CommandSpec.of("setAllowMigrations", admin("setAllowMigrations", WRITE), "setallowmigrations");
+            CommandSpec.of("removeShardFromZone", admin("enableSharding", WRITE), "removeshardfromzone");
+    public static final CommandSpec<Fields> RESHARD_COLLECTION = CommandSpec.of(
+            "reshardCollection", admin("reshardCollection", WRITE).on(Scope.NAMED_COLLECTION), "reshardcollection");
+    public static final CommandSpec<Fields> SET_ALLOW_MIGRATIONS = CommandSpec.of(
+            "setAllowMigrations", admin("moveChunk", WRITE).on(Scope.NAMED_COLLECTION), "setallowmigrations");
     public static final CommandSpec<Fields> SET_SHARD_KEY =
-            CommandSpec.of("setShardKey", admin("setShardKey", WRITE), "setshardkey");
-    public static final CommandSpec<Fields> SHARD_COLLECTION =
-            CommandSpec.of("shardCollection", admin("shardCollection", WRITE), "shardcollection");
+            CommandSpec.of("setShardKey", admin("reshardCollection", WRITE).on(Scope.NAMED_COLLECTION), "setshardkey");
+    public static final CommandSpec<Fields> SHARD_COLLECTION = CommandSpec.of(
+            "shardCollection", admin("enableSharding", WRITE).on(Scope.NAMED_COLLECTION), "shardcollection");
     public static final CommandSpec<Fields> SHARD_DRAINING_STATUS =
-            CommandSpec.of("shardDrainingStatus", admin("shardDrainingStatus", READ), "sharddrainingstatus");
+            CommandSpec.of("shardDrainingStatus", admin("removeShard", READ), "sharddrainingstatus");
     public static final CommandSpec<Fields> SHARDING_STATE =
             CommandSpec.of("shardingState", admin("shardingState", READ));
-    public static final CommandSpec<Fields> SPLIT = CommandSpec.of("split", admin("split", WRITE));
-    public static final CommandSpec<Fields> SPLIT_VECTOR = CommandSpec.of("splitVector", database("splitVector", READ));
+    public static final CommandSpec<Fields> SPLIT =
+            CommandSpec.of("split", admin("splitChunk", WRITE).on(Scope.NAMED_COLLECTION));
+    public static final CommandSpec<Fields> SPLIT_VECTOR =
+            CommandSpec.of("splitVector", database("splitVector", READ).on(Scope.NAMED_COLLECTION));
     public static final CommandSpec<Fields> START_SHARD_DRAINING =
-            CommandSpec.of("startShardDraining", admin("startShardDraining", WRITE), "startsharddraining");
+            CommandSpec.of("startShardDraining", admin("removeShard", WRITE), "startsharddraining");
     public static final CommandSpec<Fields> STOP_SHARD_DRAINING =
-            CommandSpec.of("stopShardDraining", admin("stopShardDraining", WRITE), "stopsharddraining");
+            CommandSpec.of("stopShardDraining", admin("removeShard", WRITE), "stopsharddraining");
     public static final CommandSpec<Fields> TRANSITION_FROM_DEDICATED_CONFIG_SERVER = CommandSpec.of(
             "transitionFromDedicatedConfigServer",
             admin("transitionFromDedicatedConfigServer", WRITE),
@@ -117,12 +132,14 @@ public final class ShardingSpecs {
             "transitionToDedicatedConfigServer",
             admin("transitionToDedicatedConfigServer", WRITE),
             "transitiontodedicatedconfigserver");
-    public static final CommandSpec<Fields> UNSHARD_COLLECTION =
-            CommandSpec.of("unshardCollection", admin("unshardCollection", WRITE), "unshardcollection");
+    public static final CommandSpec<Fields> UNSHARD_COLLECTION = CommandSpec.of(
+            "unshardCollection", admin("unshardCollection", WRITE).on(Scope.NAMED_COLLECTION), "unshardcollection");
     public static final CommandSpec<Fields> UNTRACK_UNSHARDED_COLLECTION = CommandSpec.of(
-            "untrackUnshardedCollection", admin("untrackUnshardedCollection", WRITE), "untrackunshardedcollection");
+            "untrackUnshardedCollection",
+            admin("moveCollection", WRITE).on(Scope.NAMED_COLLECTION),
+            "untrackunshardedcollection");
     public static final CommandSpec<Fields> UPDATE_ZONE_KEY_RANGE =
-            CommandSpec.of("updateZoneKeyRange", admin("updateZoneKeyRange", WRITE), "updatezonekeyrange");
+            CommandSpec.of("updateZoneKeyRange", admin("enableSharding", WRITE), "updatezonekeyrange");
 
     private ShardingSpecs() {}
 }

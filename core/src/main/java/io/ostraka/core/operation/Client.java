@@ -22,4 +22,8 @@ public record Client(
     public Client(long connectionId, String remote, Optional<RawDocument> metadata, User user, boolean ofCluster) {
         this(connectionId, remote, metadata, user, ofCluster, new Connection());
     }
+
+    public Client as(User other) {
+        return new Client(connectionId, remote, metadata, other, ofCluster, connection);
+    }
 }

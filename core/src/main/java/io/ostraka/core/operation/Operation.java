@@ -137,6 +137,24 @@ public final class Operation {
                     comment);
         }
 
+        /** Returns options whose session belongs to a user. */
+        public Options ownedBy(User user) {
+            return user.digest().isEmpty()
+                    ? this
+                    : new Options(
+                            database,
+                            lsid.map(user::session),
+                            txnNumber,
+                            transaction,
+                            stmtIds,
+                            readConcern,
+                            writeConcern,
+                            readPreference,
+                            shardVersion,
+                            databaseVersion,
+                            comment);
+        }
+
         /** Returns default options for a database. */
         public static Options of(String database) {
             return new Options(

@@ -1,10 +1,58 @@
 package io.ostraka.core.operation;
 
-/** A user and their authentication database. The name is empty if unauthenticated. */
-public record User(String name, String database) {
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonArray;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A user and their authentication database. The name is empty if unauthenticated.
+ *
+ * @param digest the {@code uid} of the user's sessions; empty for cluster members and without access control
+ */
+@NullMarked
+public record User(String name, String database, Optional<BsonBinary> digest) {
     /** A connection that has not authenticated. */
-    public static final User NOBODY = new User("", "");
+    public static final User NOBODY = new User("", "", Optional.empty());
 
     /** A process of the same cluster. */
-    public static final User CLUSTER = new User("__system", "local");
+    public static final User CLUSTER = new User("__system", "local", Optional.empty());
+
+    public static User authenticated(String name, String database) {
+        try {
+            return new User(
+                    name,
+                    database,
+                    Optional.of(new BsonBinary(MessageDigest.getInstance("SHA-256")
+                            .digest((database + "." + name).getBytes(StandardCharsets.UTF_8)))));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Binds a session ID to this user, so that equal IDs of different users name different sessions. */
+    public RawDocument session(RawDocument lsid) {
+        return digest.isEmpty()
+                ? lsid
+                : new RawBuilder(72)
+                        .element(lsid.find("id"))
+                        .put("uid", digest.get())
+                        .build();
+    }
+
+    /** Returns {@code [{user, db}]}, or an empty array if unauthenticated. */
+    public BsonArray toBson() {
+        return name.isEmpty()
+                ? new BsonArray()
+                : new BsonArray(
+                        List.of(new BsonDocument("user", new BsonString(name)).append("db", new BsonString(database))));
+    }
 }

@@ -4,9 +4,11 @@ import io.ostraka.command.admin.CommonCommands;
 import io.ostraka.command.admin.FailPoints;
 import io.ostraka.command.admin.Parameters;
 import io.ostraka.command.admin.ProcessInfo;
+import io.ostraka.command.admin.ProcessState;
 import io.ostraka.command.admin.Role;
 import io.ostraka.command.admin.Topology;
 import io.ostraka.command.cursor.CursorRegistry;
+import io.ostraka.command.dispatch.AccessControl;
 import io.ostraka.command.dispatch.Admission;
 import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.command.dispatch.DefaultConcerns;
@@ -14,7 +16,6 @@ import io.ostraka.command.dispatch.Dispatcher;
 import io.ostraka.command.dispatch.OpCounters;
 import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.dispatch.SlowOperations;
-import io.ostraka.command.dispatch.UserDirectory;
 import io.ostraka.command.sampling.QueryAnalyzer;
 import io.ostraka.command.session.SessionTerminator;
 import io.ostraka.command.session.Sessions;
@@ -23,6 +24,7 @@ import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Operations;
 import io.ostraka.node.command.analyzer.AnalyzerCommands;
 import io.ostraka.node.command.support.SourceStage;
+import io.ostraka.node.member.Member;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.run.QueryLimits;
@@ -45,6 +47,7 @@ final class Foundation implements AutoCloseable {
     private final ProcessInfo info;
     private final Ports ports;
     private final Topology topology;
+    private final ProcessAccess access;
     private final Operations operations = new Operations();
     private final CursorRegistry cursors;
     private final Sessions sessions;
@@ -74,6 +77,7 @@ final class Foundation implements AutoCloseable {
                 Sessions.DEFAULT_MAX, settings.clock(), settings.parameters().sessionTimeout());
         sessionEnds = new SessionTerminator(sessions, cursors, operations, lsid -> sessionEnded.accept(lsid));
         slow = slow(settings);
+        access = new ProcessAccess(settings);
     }
 
     static SlowOperations slow(ProcessSettings settings) {
@@ -153,7 +157,7 @@ final class Foundation implements AutoCloseable {
         told = role;
         List<Parameters.Parameter> all = new ArrayList<>(Parameters.common());
         all.addAll(settings.serverParameters());
-        all.addAll(parameters);
+        all.addAll(access.withParameters(parameters));
         return new CommonCommands.Parts(
                 info,
                 role,
@@ -175,7 +179,7 @@ final class Foundation implements AutoCloseable {
                 sections);
     }
 
-    private static Predicate<RawDocument> filter(ProcessSettings settings, RawDocument query) {
+    static Predicate<RawDocument> filter(ProcessSettings settings, RawDocument query) {
         RunContext context = new RunContext(
                 settings.clock().wallMillis(),
                 new BsonTimestamp(0),
@@ -187,24 +191,20 @@ final class Foundation implements AutoCloseable {
 
     /** Begins to answer. */
     void serve(
-            CommandTable own,
+            CommandTable commands,
+            Member member,
             ClusterTimeSource time,
             DefaultConcerns concerns,
             QueryRules rules,
             QueryAnalyzer analyzer) {
+        AccessControl control =
+                access.forMember(new ProcessState(() -> dispatcher.table(), cursors, operations), member);
+        CommandTable own = commands.and(control.commands());
         FailPoints failPoints = new FailPoints(cursors);
         boolean tests = settings.parameters().testCommands();
         CommandTable table = tests ? own.and(List.of(failPoints.command())) : own;
         dispatcher = new Dispatcher(
-                table,
-                UserDirectory.OPEN,
-                time,
-                settings.clock(),
-                operations,
-                slow,
-                Admission.standard(),
-                sessions,
-                concerns);
+                table, control, time, settings.clock(), operations, slow, Admission.standard(), sessions, concerns);
         dispatcher.obey(rules);
         settings.key().timeSigner().ifPresent(dispatcher::signTimesWith);
         dispatcher.observeWith(analyzer);

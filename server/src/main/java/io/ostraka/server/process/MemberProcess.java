@@ -130,7 +130,7 @@ public final class MemberProcess implements AutoCloseable {
             member.set().group().watch(foundation::roleChanged);
             foundation.whenSessionEnds(member.transactions()::sessionEnded);
             QueryAnalyzer analyzer = MemberAnalyzer.sampler(member, client.join(), foundation.address());
-            foundation.serve(table(analyzer), member.clock(), member.concerns(), member.rules(), analyzer);
+            foundation.serve(table(analyzer), member, member.clock(), member.concerns(), member.rules(), analyzer);
             foundation.everySecond(() -> member.failure()
                     .ifPresentOrElse(cause -> failStop(cause, process.hooks()), member::runMaintenance));
         } catch (RuntimeException e) {

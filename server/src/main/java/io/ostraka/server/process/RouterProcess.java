@@ -1,6 +1,5 @@
 package io.ostraka.server.process;
 
-import io.ostraka.command.dispatch.UserDirectory;
 import io.ostraka.router.Router;
 import java.util.SplittableRandom;
 
@@ -11,6 +10,7 @@ public final class RouterProcess implements AutoCloseable {
     private final Router router;
 
     private RouterProcess(ProcessSettings settings, String configdb) {
+        ProcessAccess access = new ProcessAccess(settings);
         ports = new Ports(settings);
         try {
             router = new Router(new Router.Parts(
@@ -18,14 +18,15 @@ public final class RouterProcess implements AutoCloseable {
                     configdb,
                     ports.transport(),
                     settings.key(),
-                    UserDirectory.OPEN,
+                    access::forRouter,
                     settings.clock(),
                     settings.ids(),
                     new SplittableRandom(settings.ids().random()),
                     settings.log(),
                     settings.hooks(),
                     settings.parameters().sessionTimeout(),
-                    settings.serverParameters(),
+                    access.withParameters(settings.serverParameters()),
+                    settings.parameters().others(),
                     settings.parameters().testCommands(),
                     Foundation.slow(settings),
                     settings.limits().server(),

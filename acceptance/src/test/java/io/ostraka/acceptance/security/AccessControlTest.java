@@ -1,0 +1,248 @@
+package io.ostraka.acceptance.security;
+
+import static io.ostraka.acceptance.security.AccessCluster.code;
+import static io.ostraka.acceptance.security.AccessCluster.createUser;
+import static io.ostraka.acceptance.security.AccessCluster.run;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mongodb.MongoCredential;
+import com.mongodb.MongoSecurityException;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoCursor;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Updates;
+import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.User;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Logins, custom roles and ownership, through the Java driver. */
+class AccessControlTest {
+    private static AccessCluster cluster;
+    private static MongoClient root;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) {
+        cluster = new AccessCluster(directory);
+        root = cluster.client(cluster.router, "root");
+        run(root, "{shardCollection: 'd.open', key: {_id: 'hashed'}, $db: 'admin'}");
+        for (String name : List.of("open", "secret")) {
+            root.getDatabase("d")
+                    .getCollection(name)
+                    .insertMany(IntStream.range(0, 20)
+                            .mapToObj(id -> new Document("_id", id))
+                            .toList());
+        }
+        run(
+                root,
+                "{createRole: 'narrow', privileges: [{resource: {db: 'd', collection: 'open'}, actions: ['find', 'update']}, {resource: {db: 'd', collection: 'view'}, actions: ['find', 'createCollection', 'collMod']}], roles: []}");
+        run(root, "{createRole: 'inheriting', privileges: [], roles: ['narrow']}");
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static MongoClient narrow(String name) {
+        createUser(root, name, "[{role: 'inheriting', db: 'd'}]");
+        return cluster.client(cluster.router, name);
+    }
+
+    private static boolean logsIn(MongoCredential credential) {
+        try (MongoClient client = AccessCluster.connect(cluster.router, Optional.of(credential))) {
+            return code(client, "{listDatabases: 1, $db: 'admin'}") == 0;
+        } catch (MongoSecurityException rejected) {
+            return false;
+        }
+    }
+
+    @Test
+    void bothScramMechanismsCheckThePassword() {
+        run(root, "{createUser: 'a,b=c', pwd: 'é\u2168', roles: []}");
+        assertThat(logsIn(MongoCredential.createScramSha1Credential("a,b=c", "d", "é\u2168".toCharArray())))
+                .isTrue();
+        assertThat(logsIn(MongoCredential.createScramSha256Credential("a,b=c", "d", "éIX".toCharArray())))
+                .isTrue();
+        assertThat(logsIn(MongoCredential.createScramSha1Credential("a,b=c", "d", "éIX".toCharArray())))
+                .isFalse();
+        assertThat(logsIn(MongoCredential.createCredential("a,b=c", "admin", "éIX".toCharArray())))
+                .isFalse();
+        run(root, "{updateUser: 'a,b=c', pwd: 'new'}");
+        assertThat(logsIn(MongoCredential.createCredential("a,b=c", "d", "éIX".toCharArray())))
+                .isFalse();
+        assertThat(logsIn(MongoCredential.createCredential("a,b=c", "d", "new".toCharArray())))
+                .isTrue();
+    }
+
+    @Test
+    void restrictionsOfTheUserAndOfEachRoleApply() {
+        MongoCredential credential = MongoCredential.createCredential("near", "d", "p".toCharArray());
+        run(
+                root,
+                "{createUser: 'near', pwd: 'p', roles: [], authenticationRestrictions: [{clientSource: ['10.0.0.0/8']}, {clientSource: ['127.0.0.0/9'], serverAddress: ['127.0.0.1']}]}");
+        assertThat(logsIn(credential)).isTrue();
+        run(
+                root,
+                "{createRole: 'far', privileges: [], roles: [], authenticationRestrictions: [{clientSource: ['127.128.0.0/9', '::1']}]}");
+        run(root, "{grantRolesToUser: 'near', roles: ['far']}");
+        assertThat(logsIn(credential)).isFalse();
+        run(root, "{dropRole: 'far'}");
+        assertThat(run(root, "{usersInfo: 'near'}")
+                        .getList("users", Document.class)
+                        .getFirst())
+                .containsEntry("roles", List.of())
+                .doesNotContainKey("credentials");
+    }
+
+    @Test
+    void theLocalhostExceptionEndsWithTheFirstUser() {
+        assertThat(List.of(cluster.member, cluster.otherRouter))
+                .allSatisfy(host -> assertThat(code(
+                                cluster.client(host, "nobody"),
+                                "{createUser: 'x', pwd: 'x', roles: ['root'], $db: 'admin'}"))
+                        .isEqualTo(13));
+    }
+
+    @Test
+    void invalidChangesAreRejected() {
+        Map.of(
+                        "{createUser: 'root', pwd: 'p', roles: [], $db: 'admin'}",
+                        51003,
+                        "{createUser: 'x', pwd: 'p', roles: ['absent']}",
+                        31,
+                        "{createUser: 'x', pwd: 'p', roles: [], typo: 1}",
+                        40415,
+                        "{createUser: 'x', pwd: '', roles: []}",
+                        2,
+                        "{createUser: 'x', pwd: 'p', roles: [], authenticationRestrictions: [{clientSource: ['1.2.3.4/33']}]}",
+                        2,
+                        "{grantRolesToRole: 'narrow', roles: ['inheriting']}",
+                        49,
+                        "{grantPrivilegesToRole: 'narrow', privileges: [{resource: {cluster: true}, actions: ['shutdown']}]}",
+                        49,
+                        "{createRole: 'x', roles: [], privileges: [{resource: {db: 'd', collection: ''}, actions: ['fnid']}]}",
+                        2)
+                .forEach((command, expected) ->
+                        assertThat(code(root, command)).as(command).isEqualTo(expected));
+        assertThat(code(root, "{dropUser: 'x'}")).isEqualTo(11);
+    }
+
+    @Test
+    void aCollectionPrivilegeReachesNoOtherCollection() {
+        MongoClient client = narrow("limited");
+        Stream<String> pipelines = Stream.of(
+                        "{$lookup: {from: 'secret', pipeline: [], as: 'r'}}",
+                        "{$unionWith: 'secret'}",
+                        "{$lookup: {pipeline: [{$documents: []}, {$unionWith: {coll: 'secret'}}], as: 'r'}}",
+                        "{$facet: {a: [{$graphLookup: {from: 'secret', startWith: 1, connectFromField: 'a', connectToField: '_id', as: 'r'}}]}}",
+                        "{$out: 'open'}",
+                        "{$merge: {into: {db: 'd', coll: 'secret'}}}",
+                        "{$changeStream: {}}")
+                .flatMap(stage -> Stream.of(
+                                "{aggregate: 'open', pipeline: [%s], cursor: {}}",
+                                "{explain: {aggregate: 'open', pipeline: [%s], cursor: {}}}",
+                                "{create: 'view', viewOn: 'open', pipeline: [%s]}",
+                                "{collMod: 'view', viewOn: 'open', pipeline: [%s]}")
+                        .map(template -> template.replace("%s", stage)));
+        assertThat(Stream.concat(
+                        pipelines,
+                        Stream.of(
+                                "{find: 'secret'}",
+                                "{find: 'open', shardVersion: {}}",
+                                "{update: 'open', updates: [{q: {}, u: {}, upsert: 1}]}",
+                                "{listCollections: 1}")))
+                .allSatisfy(command -> assertThat(code(client, command)).isEqualTo(13));
+        assertThat(client.listDatabaseNames()).containsExactly("d");
+        assertThat(client.getDatabase("d").listCollectionNames().authorizedCollections(true))
+                .containsExactly("open");
+        run(root, "{create: 'view', viewOn: 'secret', pipeline: []}");
+        assertThat(client.getDatabase("d")
+                        .getCollection("view")
+                        .find()
+                        .batchSize(3)
+                        .into(new ArrayList<>()))
+                .hasSize(20);
+    }
+
+    @Test
+    void aRevocationReachesOpenConnectionsAndCursors() {
+        MongoClient here = narrow("revoked");
+        MongoClient elsewhere = cluster.client(cluster.otherRouter, "revoked");
+        assertThat(code(elsewhere, "{count: 'open'}")).isZero();
+        try (MongoCursor<Document> cursor =
+                here.getDatabase("d").getCollection("open").find().batchSize(1).cursor()) {
+            cursor.next();
+            run(root, "{updateUser: 'revoked', roles: [], $db: 'admin'}");
+            assertThatThrownBy(cursor::next).hasMessageContaining("requires the 'find' action on d.open");
+        }
+        Awaiting.await(() -> code(elsewhere, "{count: 'open'}") == 13);
+        run(root, "{dropUser: 'revoked', $db: 'admin'}");
+        createUser(root, "revoked", "['root']");
+        assertThat(code(here, "{count: 'open'}")).isEqualTo(13);
+    }
+
+    @Test
+    void cursorsSessionsAndOperationsBelongToTheirUser() {
+        MongoClient owner = narrow("owner");
+        MongoClient other = narrow("other");
+        try (ClientSession session = owner.startSession()) {
+            MongoCollection<Document> open = owner.getDatabase("d").getCollection("open");
+            session.startTransaction();
+            open.updateMany(session, new Document(), Updates.set("n", 1));
+            long cursor =
+                    open.find(session).batchSize(1).cursor().getServerCursor().getId();
+            assertThat(code(other, "{getMore: NumberLong(%d), collection: 'open'}".formatted(cursor)))
+                    .isEqualTo(13);
+            assertThat(code(other, "{killCursors: 'open', cursors: [NumberLong(%d)]}".formatted(cursor)))
+                    .isEqualTo(13);
+            BsonDocument id = User.authenticated("owner", "admin")
+                    .session(RawDocument.of(session.getServerSession().getIdentifier()))
+                    .toBson();
+            run(other, "{killSessions: [%s], $db: 'admin'}".formatted(id.toJson()));
+            assertThat(other.getDatabase("admin").aggregate(List.of(Document.parse("{$listLocalSessions: {}}"))))
+                    .hasSize(1);
+            assertThat(other.getDatabase("admin")
+                            .aggregate(
+                                    List.of(Document.parse("{$currentOp: {localOps: true, idleConnections: true}}"))))
+                    .hasSize(1);
+            session.commitTransaction();
+            assertThat(open.countDocuments(Filters.eq("n", 1))).isEqualTo(20);
+        }
+        run(other, "{logout: 1}");
+        assertThat(code(other, "{count: 'open'}")).isEqualTo(13);
+    }
+
+    @Test
+    void theAuditLogAndProfilerRecordEventsWithoutPasswords() throws IOException {
+        MongoClient member = cluster.client(cluster.member, "root");
+        run(member, "{profile: 2}");
+        run(member, "{createUser: 'audited', pwd: '%s', roles: []}".formatted(AccessCluster.PASSWORD));
+        assertThat(run(member, "{find: 'system.profile'}").toString())
+                .contains("audited")
+                .doesNotContain(AccessCluster.PASSWORD);
+        assertThat(code(cluster.client(cluster.member, "nobody"), "{drop: 'line\\nbreak'}"))
+                .isEqualTo(13);
+        assertThat(Files.readAllLines(cluster.auditLog))
+                .noneMatch(line -> line.contains(AccessCluster.PASSWORD))
+                .extracting(line -> Document.parse(line).getString("atype"))
+                .contains("authenticate", "authCheck", "createUser", "shardCollection");
+    }
+}

@@ -1,0 +1,27 @@
+package io.ostraka.command.dispatch;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Client;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.NullMarked;
+
+/** Runs around every command to authenticate, authorize and audit it. */
+@NullMarked
+public interface AccessControl {
+    /** Allows everything and has no users. */
+    AccessControl OPEN = (_, fields, client, next) -> next.apply(fields.body(), client);
+
+    /**
+     * Calls {@code next} if the client may run the command, and throws Unauthorized otherwise.
+     *
+     * @param next takes the request, which may be limited to what the user can see, and the client with its user
+     */
+    RawDocument run(
+            Command<?> command, Fields fields, Client client, BiFunction<RawDocument, Client, RawDocument> next);
+
+    /** The commands for logins, users and roles. */
+    default List<Command<?>> commands() {
+        return List.of();
+    }
+}

@@ -1,0 +1,209 @@
+package io.ostraka.security.access;
+
+import io.ostraka.command.admin.ProcessState;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.ExplainRequest;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.security.privilege.Resource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.bson.BsonNumber;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+
+/** Checks a command against its declared privilege, or against a rule if its arguments decide. Thread-safe. */
+@NullMarked
+public final class Authorizer {
+    private static final Set<String> EXPLAINABLE =
+            Set.of("aggregate", "bulkWrite", "count", "delete", "distinct", "find", "findAndModify", "update");
+    private static final Resource SHARDS = Resource.ofCollection("config", "shards");
+
+    private final ProcessState host;
+    private final Map<String, BiConsumer<Caller, Fields>> rules = new HashMap<>();
+    private final Map<String, BiFunction<Caller, Fields, RawDocument>> listings = new HashMap<>();
+
+    public Authorizer(ProcessState host, boolean router) {
+        this.host = host;
+        rule(DataRules::insert, "insert");
+        rule(DataRules::update, "update");
+        rule(DataRules::findAndModify, "findAndModify");
+        rule(DataRules::bulkWrite, "bulkWrite");
+        rule(DataRules::create, "create");
+        rule(DataRules::collMod, "collMod");
+        rule(DataRules::rename, "renameCollection");
+        rule(DataRules::cloneAsCapped, "cloneCollectionAsCapped");
+        rule(DataRules::fileMd5, "filemd5");
+        rule(DataRules::applyOps, "applyOps");
+        rule(UserRules::create, "createUser", "createRole");
+        rule(UserRules::updateUser, "updateUser");
+        rule(UserRules::replace, "updateRole");
+        rule(UserRules::grant, "grantRolesToUser", "grantRolesToRole", "grantPrivilegesToRole");
+        rule(UserRules::revoke, "revokeRolesFromUser", "revokeRolesFromRole", "revokePrivilegesFromRole");
+        rule(UserRules::usersInfo, "usersInfo");
+        rule(UserRules::rolesInfo, "rolesInfo");
+        rule(UserRules::restore, "_mergeAuthzCollections");
+        rule(this::explain, "explain");
+        rule(this::getMore, "getMore");
+        rule(this::killCursors, "killCursors");
+        rule(this::killOp, "killOp");
+        rule(Authorizer::profile, "profile");
+        rule(Authorizer::checkMetadata, "checkMetadataConsistency");
+        rule((caller, _) -> caller.require(Resource.ANY, "validate"), "validateDBMetadata");
+        rule(
+                (caller, _) -> caller.require(Resource.ofCollection("config", "settings"), "update"),
+                "balancerStart",
+                "balancerStop");
+        rule((caller, _) -> caller.require(Resource.ofCollection("config", "settings"), "find"), "balancerStatus");
+        rule(
+                (caller, _) -> unlessOnCluster(caller, "enableSharding", SHARDS, "update"),
+                "addShardToZone",
+                "removeShardFromZone");
+        rule(
+                (caller, _) -> unlessOnCluster(
+                        caller, "enableSharding", Resource.ofCollection("config", "tags"), "find", "update", "remove"),
+                "updateZoneKeyRange");
+        rule(
+                (caller, fields) -> unlessOnCluster(caller, "compact", DataRules.collection(fields), "compact"),
+                "compact");
+        listings.put("listDatabases", Listings::databases);
+        listings.put("listCollections", Listings::collections);
+        listings.put("currentOp", (caller, fields) -> Listings.operations(caller, fields, router));
+        listings.put("aggregate", (caller, fields) -> {
+            Optional<RawDocument> own = Listings.ownRows(caller, fields, router);
+            DataRules.aggregate(caller, fields, own.isPresent());
+            return own.orElse(fields.body());
+        });
+        List.of("endSessions", "killSessions", "refreshSessions")
+                .forEach(name -> listings.put(name, Listings::sessions));
+    }
+
+    private void rule(BiConsumer<Caller, Fields> rule, String... commands) {
+        for (String command : commands) {
+            rules.put(command, rule);
+        }
+    }
+
+    /** Returns the request to run, or throws Unauthorized. */
+    public RawDocument authorize(Command<?> command, Fields fields, Caller caller) {
+        if (command.needs().internal()) {
+            throw caller.denied("it is reserved for internal cluster use");
+        }
+        if (fields.hasInternalField()) {
+            throw caller.denied("it has a field that is reserved for internal cluster use");
+        }
+        BiFunction<Caller, Fields, RawDocument> listing = listings.get(command.name());
+        BiConsumer<Caller, Fields> rule = rules.get(command.name());
+        if (listing == null && rule == null) {
+            checkDeclared(command.needs(), fields, caller);
+            return fields.body();
+        }
+        Unambiguous.command(fields);
+        if (rule != null) {
+            rule.accept(caller, fields);
+        }
+        return listing == null ? fields.body() : listing.apply(caller, fields);
+    }
+
+    private static void checkDeclared(CommandRequirements needs, Fields fields, Caller caller) {
+        switch (needs.scope()) {
+            case NONE, AUTHENTICATED -> {}
+            case COLLECTION -> caller.require(DataRules.collection(fields), needs.action());
+            case DATABASE -> caller.require(Resource.ofDatabase(fields.database()), needs.action());
+            case NAMED_COLLECTION -> caller.require(Resource.ofNamespace(fields.ownString()), needs.action());
+            case NAMED_DATABASE -> caller.require(Resource.ofDatabase(fields.ownString()), needs.action());
+            case CLUSTER -> caller.require(Resource.CLUSTER, needs.action());
+        }
+    }
+
+    private void explain(Caller caller, Fields fields) {
+        Fields explained = ExplainRequest.parse(fields).fields();
+        Command<?> command =
+                host.table().get().get(String.valueOf(explained.body().firstName()));
+        if (!EXPLAINABLE.contains(command.name())) {
+            throw ErrorCode.ILLEGAL_OPERATION.because("Cannot explain the command %s", command.name());
+        }
+        if (explained.body().get("$db") instanceof BsonString other
+                && !other.getValue().equals(fields.database())) {
+            throw ErrorCode.INVALID_NAMESPACE.because("The explained command's $db must be %s", fields.database());
+        }
+        Unambiguous.command(explained);
+        if (command.name().equals("aggregate")) {
+            DataRules.aggregate(caller, explained, false);
+        } else {
+            var _ = authorize(command, explained, caller);
+        }
+    }
+
+    /** Authorizes the cursor's query again, so that a revocation also ends open cursors. */
+    private void getMore(Caller caller, Fields fields) {
+        long id = fields.own().asNumber().longValue();
+        if (isForeignCursor(caller, id)) {
+            throw caller.denied("the cursor belongs to another user");
+        }
+        host.cursors()
+                .originatingCommand(id)
+                .filter(origin -> "find".equals(origin.firstName()) || origin.find("pipeline") != null)
+                .ifPresent(origin -> {
+                    Command<?> command = host.table().get().get(String.valueOf(origin.firstName()));
+                    var _ = authorize(command, new Fields(command.name(), fields.database(), origin, Map.of()), caller);
+                });
+    }
+
+    private void killCursors(Caller caller, Fields fields) {
+        if (fields.array("cursors").stream()
+                .anyMatch(id ->
+                        id.isNumber() && isForeignCursor(caller, id.asNumber().longValue()))) {
+            unlessOnCluster(caller, "killAnyCursor", DataRules.collection(fields), "killAnyCursor");
+        }
+    }
+
+    private boolean isForeignCursor(Caller caller, long id) {
+        return host.cursors()
+                .owner(id)
+                .filter(owner -> !owner.equals(caller.user()))
+                .isPresent();
+    }
+
+    private void killOp(Caller caller, Fields fields) {
+        if (!(fields.requiredValue("op") instanceof BsonNumber id
+                && host.operations().all().stream()
+                        .anyMatch(operation -> operation.id() == id.longValue()
+                                && operation.client().user().equals(caller.user())))) {
+            caller.require(Resource.CLUSTER, "killop");
+        }
+    }
+
+    private static void profile(Caller caller, Fields fields) {
+        boolean reads = fields.own() instanceof BsonNumber level
+                && level.doubleValue() == -1
+                && Stream.of("slowms", "sampleRate", "filter").noneMatch(fields::has);
+        if (!reads || !caller.can("find", Resource.ofCollection(fields.database(), "system.profile"))) {
+            caller.require(Resource.ofDatabase(fields.database()), "enableProfiler");
+        }
+    }
+
+    private static void checkMetadata(Caller caller, Fields fields) {
+        Resource target =
+                fields.own().isString() ? DataRules.collection(fields) : Resource.ofDatabase(fields.database());
+        unlessOnCluster(
+                caller,
+                "checkMetadataConsistency",
+                fields.database().equals("admin") ? Resource.CLUSTER : target,
+                "checkMetadataConsistency");
+    }
+
+    private static void unlessOnCluster(Caller caller, String clusterAction, Resource resource, String... actions) {
+        if (!caller.can(clusterAction, Resource.CLUSTER)) {
+            caller.require(resource, actions);
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.ostraka.security.audit;
+
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.Secrets;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Client;
+import io.ostraka.core.time.Clock;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import org.bson.BsonDateTime;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Appends one JSON line per event. It opens the file for each, so renaming the file rotates it. Thread-safe. */
+@NullMarked
+public final class AuditLog {
+    private static final Logger LOG = LoggerFactory.getLogger("ACCESS");
+    private static final int MAX_ARGUMENT_BYTES = 16 << 10;
+    private static final Set<String> DATA_WRITES = Set.of("insert", "update", "delete", "findAndModify", "bulkWrite");
+    private static final Set<String> CONTROLS = Set.of(
+            "replSetInitiate",
+            "replSetReconfig",
+            "rotateCertificates",
+            "setFeatureCompatibilityVersion",
+            "setParameter",
+            "shutdown",
+            "logApplicationMessage");
+    /** Event types that MongoDB does not name after the command. */
+    private static final Map<String, String> TYPES = Map.of(
+            "create",
+            "createCollection",
+            "drop",
+            "dropCollection",
+            "createIndexes",
+            "createIndex",
+            "dropIndexes",
+            "dropIndex",
+            "logApplicationMessage",
+            "applicationMessage");
+
+    private final Optional<Path> file;
+    private final Clock clock;
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /** Throws if the file cannot be written. Without a file, nothing is recorded. */
+    public AuditLog(Optional<Path> file, Clock clock) throws IOException {
+        this.file = file;
+        this.clock = clock;
+        if (file.isPresent()) {
+            append("");
+        }
+    }
+
+    /** Whether a command changes users, roles, the schema or the configuration. */
+    public boolean covers(Command<?> command, String database) {
+        if (file.isEmpty()) {
+            return false;
+        }
+        // Users and roles can also be changed by writing to their collections.
+        return DATA_WRITES.contains(command.name())
+                ? database.equals("admin") && !command.name().equals("bulkWrite")
+                : command.needs().kind() == CommandRequirements.Kind.WRITE || CONTROLS.contains(command.name());
+    }
+
+    /** Records a command that {@link #covers} selects, with its error code or 0. */
+    public void command(String name, Fields fields, Client client, int result) {
+        BsonDocument details = describe(name, fields);
+        if (!DATA_WRITES.contains(name)
+                && !name.equals("applyOps")
+                && fields.body().size() <= MAX_ARGUMENT_BYTES) {
+            BsonDocument arguments = Secrets.redact(name, fields.body()).toBson();
+            arguments.keySet().removeIf(Fields::isGeneric);
+            details.put("args", arguments);
+        }
+        record(TYPES.getOrDefault(name, name), client, details, result);
+    }
+
+    public void denial(String name, Fields fields, Client client) {
+        record("authCheck", client, describe(name, fields), ErrorCode.UNAUTHORIZED.number());
+    }
+
+    private static BsonDocument describe(String name, Fields fields) {
+        String target =
+                fields.own() instanceof BsonString own && own.getValue().length() <= 255 ? "." + own.getValue() : "";
+        return new BsonDocument("command", new BsonString(name))
+                .append("ns", new BsonString(fields.database() + target));
+    }
+
+    public void record(String type, Client client, BsonDocument details, int result) {
+        if (file.isEmpty()) {
+            return;
+        }
+        BsonDocument event = new BsonDocument("atype", new BsonString(type))
+                .append("ts", new BsonDateTime(clock.wallMillis()))
+                .append("remote", new BsonString(client.remote()))
+                .append("users", client.user().toBson())
+                .append("param", details)
+                .append("result", new BsonInt32(result));
+        try {
+            append(event.toJson() + "\n");
+        } catch (IOException error) {
+            LogEvent.log(
+                    LOG.atError(),
+                    20_000_300,
+                    "Cannot write to the audit log: {reason}. The event was {event}",
+                    error.toString(),
+                    event.toJson());
+        }
+    }
+
+    private void append(String line) throws IOException {
+        Path path = file.orElseThrow();
+        lock.lock();
+        try {
+            if (Files.notExists(path)
+                    && path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                Files.createFile(
+                        path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            }
+            Files.writeString(path, line, StandardCharsets.UTF_8, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        } finally {
+            lock.unlock();
+        }
+    }
+}

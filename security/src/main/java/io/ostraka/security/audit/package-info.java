@@ -1,0 +1,2 @@
+/** The audit log. */
+package io.ostraka.security.audit;

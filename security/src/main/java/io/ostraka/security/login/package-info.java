@@ -1,0 +1,2 @@
+/** Authentication of connections with SCRAM and x.509. */
+package io.ostraka.security.login;

@@ -1,0 +1,2 @@
+/** Access control for members and routers. */
+package io.ostraka.security;

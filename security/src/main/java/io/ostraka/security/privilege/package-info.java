@@ -1,0 +1,2 @@
+/** Resources, privileges and the built-in roles. */
+package io.ostraka.security.privilege;

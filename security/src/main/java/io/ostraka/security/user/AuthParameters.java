@@ -1,0 +1,72 @@
+package io.ostraka.security.user;
+
+import io.ostraka.command.admin.Parameters.Parameter;
+import io.ostraka.core.error.ErrorCode;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.bson.BsonArray;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** The server parameters of authentication. Thread-safe. */
+@NullMarked
+public final class AuthParameters {
+    public static final String X509 = "MONGODB-X509";
+    static final BsonInt32 SCHEMA_VERSION = new BsonInt32(5);
+    private static final List<String> SUPPORTED = List.of(X509, "SCRAM-SHA-1", "SCRAM-SHA-256");
+
+    private final Map<Scram, Integer> iterations = new ConcurrentHashMap<>();
+    private volatile List<String> mechanisms = SUPPORTED;
+    private volatile boolean localhostException = true;
+    private volatile long failureDelayMillis = 100;
+
+    public boolean isEnabled(String mechanism) {
+        return mechanisms.contains(mechanism);
+    }
+
+    public boolean localhostException() {
+        return localhostException;
+    }
+
+    public long failureDelayMillis() {
+        return failureDelayMillis;
+    }
+
+    int iterations(Scram scram) {
+        return iterations.getOrDefault(scram, scram.defaultIterations());
+    }
+
+    public List<Parameter> all() {
+        return List.of(
+                Parameter.fixed("authSchemaVersion", SCHEMA_VERSION),
+                Parameter.flag("enableLocalhostAuthBypass", true, value -> localhostException = value),
+                Parameter.number(
+                        "authFailedDelayMs", failureDelayMillis, 0, 5_000, value -> failureDelayMillis = value),
+                iterationCount("scramIterationCount", Scram.SHA_1),
+                iterationCount("scramSHA256IterationCount", Scram.SHA_256),
+                new Parameter(
+                        "authenticationMechanisms",
+                        () -> new BsonArray(
+                                mechanisms.stream().map(BsonString::new).toList()),
+                        this::setMechanisms));
+    }
+
+    private Parameter iterationCount(String name, Scram scram) {
+        return Parameter.number(
+                name, scram.defaultIterations(), 5_000, 10_000_000, value -> iterations.put(scram, (int) value));
+    }
+
+    private BsonValue setMechanisms(BsonValue value) {
+        List<String> names =
+                value instanceof BsonString text ? List.of(text.getValue().split(" *, *", -1)) : List.of();
+        if (names.isEmpty() || !SUPPORTED.containsAll(names)) {
+            throw ErrorCode.BAD_VALUE.because(
+                    "authenticationMechanisms must be a comma-separated list of %s", SUPPORTED);
+        }
+        mechanisms = names;
+        return value;
+    }
+}

@@ -1,0 +1,63 @@
+package io.ostraka.security.user;
+
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.SecuritySpecs;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** The users of a sharded cluster, which a router reaches on the config servers. */
+@NullMarked
+public record ConfigUserDirectory(ReplicaSetClient config) implements UserDirectory {
+    @Override
+    public Optional<Account> find(QualifiedName user, Operation operation) {
+        RawDocument request = new RawBuilder()
+                .put("usersInfo", user.toBson("user"))
+                .put("showCredentials", true)
+                .put("showPrivileges", true)
+                .put("showAuthenticationRestrictions", true)
+                .build();
+        return config.run("admin", request, Map.of(), true, operation).toBson().getArray("users").stream()
+                .findFirst()
+                .map(found -> Account.parse(found.asDocument()));
+    }
+
+    @Override
+    public boolean isEmpty(Operation operation) {
+        return BsonBoolean.TRUE.equals(
+                config.run("admin", new RawBuilder().put(IS_EMPTY, 1).build(), Map.of(), true, operation)
+                        .get("empty"));
+    }
+
+    @Override
+    public List<Command<?>> commands() {
+        return SecuritySpecs.USER_MANAGEMENT.stream()
+                .<Command<?>>map(spec -> spec.handle((fields, operation) ->
+                        forward(fields, spec.needs().kind() == CommandRequirements.Kind.READ, operation)))
+                .toList();
+    }
+
+    private BsonDocument forward(Fields fields, boolean idempotent, Operation operation) {
+        RawBuilder request = new RawBuilder();
+        for (RawCursor field = fields.body().cursor(); field.next(); ) {
+            if (!Fields.isGeneric(field.name()) || field.nameEquals("writeConcern") || field.nameEquals("comment")) {
+                request.element(field);
+            }
+        }
+        BsonDocument reply = config.run(fields.database(), request.build(), Map.of(), idempotent, operation)
+                .toBson();
+        reply.keySet().removeAll(Set.of("$clusterTime", "operationTime"));
+        return reply;
+    }
+}

@@ -1,0 +1,22 @@
+package io.ostraka.security.user;
+
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.core.operation.Operation;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** Where a process finds and changes users. */
+@NullMarked
+public interface UserDirectory {
+    /** The internal command behind {@link #isEmpty}. */
+    String IS_EMPTY = "_configsvrHasNoUsers";
+
+    Optional<Account> find(QualifiedName user, Operation operation);
+
+    /** Whether there is no user and no custom role. */
+    boolean isEmpty(Operation operation);
+
+    /** The commands that manage users and roles. */
+    List<Command<?>> commands();
+}
