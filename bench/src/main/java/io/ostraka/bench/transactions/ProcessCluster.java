@@ -18,7 +18,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** A config server, shards and a router of Ostraka or MongoDB, each in its own process on loopback. */
 @NullMarked
-final class ProcessCluster implements AutoCloseable {
+public final class ProcessCluster implements AutoCloseable {
     private final Optional<Path> installation;
     private final Path directory = Files.createTempDirectory("ostraka-bench");
     private final List<Process> processes = new ArrayList<>();
@@ -26,7 +26,7 @@ final class ProcessCluster implements AutoCloseable {
     private final List<MongoClient> shardMembers = new ArrayList<>();
 
     /** Uses a directory with {@code mongod} and {@code mongos}, an {@code ostraka} launcher, or else this build. */
-    ProcessCluster(Optional<Path> installation) throws IOException {
+    public ProcessCluster(Optional<Path> installation) throws IOException {
         this.installation = installation;
     }
 
@@ -54,7 +54,7 @@ final class ProcessCluster implements AutoCloseable {
         return shardMembers;
     }
 
-    long cpuNanos() {
+    public long cpuNanos() {
         return processes.stream()
                 .mapToLong(process ->
                         process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
@@ -92,7 +92,8 @@ final class ProcessCluster implements AutoCloseable {
         return clients.getLast();
     }
 
-    private String spawn(String program, List<String> options) throws IOException {
+    /** Starts a process and returns its address. */
+    public String spawn(String program, List<String> options) throws IOException {
         int port;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
@@ -120,5 +121,9 @@ final class ProcessCluster implements AutoCloseable {
                 Files.delete(file);
             }
         }
+    }
+
+    public Path directory() {
+        return directory;
     }
 }

@@ -47,7 +47,7 @@ public final class DiagnosticSpecs {
     public static final CommandSpec<Fields> VALIDATE = CommandSpec.of("validate", read("validate"));
     public static final CommandSpec<ValidateMetadataRequest> VALIDATE_DB_METADATA =
             CommandSpec.of("validateDBMetadata", database("validate", READ)).withParser(ValidateMetadataRequest::parse);
-    public static final CommandSpec<Fields> WHATSMYURI = CommandSpec.of("whatsmyuri", NOTHING);
+    public static final CommandSpec<Fields> WHATSMYURI = CommandSpec.of("whatsmyuri", NOTHING.on(Scope.AUTHENTICATED));
 
     private DiagnosticSpecs() {}
 }

@@ -80,7 +80,7 @@ public final class ShardingSpecs {
             "getTransitionToDedicatedConfigServerStatus",
             admin("transitionToDedicatedConfigServer", READ),
             "gettransitiontodedicatedconfigserverstatus");
-    public static final CommandSpec<Fields> ISDBGRID = CommandSpec.of("isdbgrid", NOTHING);
+    public static final CommandSpec<Fields> ISDBGRID = CommandSpec.of("isdbgrid", NOTHING.on(Scope.AUTHENTICATED));
     public static final CommandSpec<Fields> LIST_SHARDS =
             CommandSpec.of("listShards", admin("listShards", READ), "listshards");
     public static final CommandSpec<Fields> MERGE_ALL_CHUNKS_ON_SHARD = CommandSpec.of(
@@ -134,10 +134,8 @@ public final class ShardingSpecs {
             "transitiontodedicatedconfigserver");
     public static final CommandSpec<Fields> UNSHARD_COLLECTION = CommandSpec.of(
             "unshardCollection", admin("unshardCollection", WRITE).on(Scope.NAMED_COLLECTION), "unshardcollection");
-    public static final CommandSpec<Fields> UNTRACK_UNSHARDED_COLLECTION = CommandSpec.of(
-            "untrackUnshardedCollection",
-            admin("moveCollection", WRITE).on(Scope.NAMED_COLLECTION),
-            "untrackunshardedcollection");
+    public static final CommandSpec<Fields> UNTRACK_UNSHARDED_COLLECTION =
+            CommandSpec.of("untrackUnshardedCollection", admin("internal", WRITE), "untrackunshardedcollection");
     public static final CommandSpec<Fields> UPDATE_ZONE_KEY_RANGE =
             CommandSpec.of("updateZoneKeyRange", admin("enableSharding", WRITE), "updatezonekeyrange");
 

@@ -57,7 +57,7 @@ public final class Authorizer {
         rule(this::killOp, "killOp");
         rule(Authorizer::profile, "profile");
         rule(Authorizer::checkMetadata, "checkMetadataConsistency");
-        rule((caller, _) -> caller.require(Resource.ANY, "validate"), "validateDBMetadata");
+        rule((caller, _) -> caller.require(Resource.ALL_DATABASES, "validate"), "validateDBMetadata");
         rule(
                 (caller, _) -> caller.require(Resource.ofCollection("config", "settings"), "update"),
                 "balancerStart",
@@ -71,9 +71,12 @@ public final class Authorizer {
                 (caller, _) -> unlessOnCluster(
                         caller, "enableSharding", Resource.ofCollection("config", "tags"), "find", "update", "remove"),
                 "updateZoneKeyRange");
-        rule(
-                (caller, fields) -> unlessOnCluster(caller, "compact", DataRules.collection(fields), "compact"),
-                "compact");
+        if (router) {
+            // A router only replies that it cannot compact.
+            rule(
+                    (caller, fields) -> unlessOnCluster(caller, "compact", DataRules.collection(fields), "compact"),
+                    "compact");
+        }
         listings.put("listDatabases", Listings::databases);
         listings.put("listCollections", Listings::collections);
         listings.put("currentOp", (caller, fields) -> Listings.operations(caller, fields, router));
