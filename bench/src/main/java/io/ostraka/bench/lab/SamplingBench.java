@@ -5,6 +5,7 @@ import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import io.ostraka.bench.target.TargetProcess;
 import io.ostraka.bench.target.TargetSpec;
+import io.ostraka.server.log.ServerLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -35,7 +36,8 @@ public final class SamplingBench {
         if (pairs < 2 || !Set.of("node", "cluster").contains(target)) {
             throw new IllegalArgumentException("use at least 2 pairs, and the target node or cluster");
         }
-        try (TargetProcess server = TargetProcess.start(TargetSpec.parse(target));
+        try (ServerLog _ = ServerLog.quiet(System.err);
+                TargetProcess server = TargetProcess.start(TargetSpec.parse(target));
                 MongoClient client = MongoClients.create(server.uri());
                 ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
             collection(client)

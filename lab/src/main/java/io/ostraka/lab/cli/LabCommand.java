@@ -118,14 +118,13 @@ public final class LabCommand {
     @Allowed("the entry point owns the standard streams")
     public static void main(String[] arguments) {
         Carriers.raise();
-        int code;
-        try (ServerLog _ = ServerLog.quiet(System.err)) {
-            code = run(
-                    List.of(arguments),
-                    new PrintWriter(System.out, true, StandardCharsets.UTF_8),
-                    new PrintWriter(System.err, true, StandardCharsets.UTF_8),
-                    Boolean.getBoolean("ostraka.terminal"));
-        }
+        ServerLog log = ServerLog.quiet(System.err);
+        int code = run(
+                List.of(arguments),
+                new PrintWriter(System.out, true, StandardCharsets.UTF_8),
+                new PrintWriter(System.err, true, StandardCharsets.UTF_8),
+                Boolean.getBoolean("ostraka.terminal"));
+        log.close();
         System.exit(code);
     }
 
