@@ -26,6 +26,8 @@ final class ClusterCommand {
     /** Seconds within which everything must have stopped. */
     private static final long STOP_SECONDS = 10;
 
+    private static final String PASSWORD_VARIABLE = "OSTRAKA_ROOT_PASSWORD";
+
     @Option(names = "--shards", paramLabel = "N", description = "shards (3)")
     private int shards = 3;
 
@@ -53,6 +55,15 @@ final class ClusterCommand {
 
     @Option(names = "--log", paramLabel = "FILE", description = "log file (none; warnings go to standard error)")
     private Path log;
+
+    @Option(
+            names = "--auth",
+            description = "require authentication; the password of the user root is $" + PASSWORD_VARIABLE
+                    + ", or is generated and shown once")
+    private boolean auth;
+
+    private final Optional<String> rootPassword =
+            Optional.ofNullable(System.getenv(PASSWORD_VARIABLE)).filter(password -> !password.isEmpty());
 
     @Option(
             names = {"--help", "-h"},
@@ -96,6 +107,11 @@ final class ClusterCommand {
             check("--chunk-size", chunkSize, 1, 1_024);
             settings = settings.withChunkMegabytes(chunkSize);
         }
+        if (auth) {
+            settings = rootPassword.isPresent()
+                    ? settings.withAuthentication(rootPassword.get())
+                    : settings.withAuthentication();
+        }
         return data == null ? settings : settings.withFolder(data);
     }
 
@@ -110,7 +126,7 @@ final class ClusterCommand {
         try (ServerLog serverLog = log == null
                 ? ServerLog.quiet(console.err())
                 : ServerLog.open(Optional.of(log), true, ServerLog.Rotation.RENAME, 0, console.err())) {
-            StartupWarnings.bound(settings.bindIps(), false);
+            StartupWarnings.bound(settings.bindIps(), auth);
             ProcessHooks hooks = hooks(console, serverLog);
             console.catchSignals(STOP_SECONDS);
             console.abortOnFatalErrors();
@@ -156,7 +172,7 @@ final class ClusterCommand {
                 Locale.ROOT,
                 """
                 Ostraka %s: %d shard%s, %d router%s, %d config server%s. %s
-                Connect with   mongosh "%s"
+                Connect with   mongosh %s
                 Then try       sh.status()
                 Ctrl-C stops it.""",
                 Version.PROGRAM,
@@ -167,6 +183,16 @@ final class ClusterCommand {
                 members,
                 members == 1 ? "" : "s",
                 where,
-                cluster.connectionString());
+                shellArguments(cluster.connectionString()));
+    }
+
+    /** Shows a password only if this run generated it. */
+    private String shellArguments(String uri) {
+        if (!auth) {
+            return '"' + uri + '"';
+        }
+        return rootPassword.isEmpty() && uri.contains("@")
+                ? '"' + uri + "\"\nSave this password; it is not shown again."
+                : '"' + uri.replaceFirst("//.*@", "//") + "\" -u root --authenticationDatabase admin";
     }
 }

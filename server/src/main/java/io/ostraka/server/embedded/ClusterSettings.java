@@ -22,6 +22,7 @@ import java.util.function.Consumer;
  * @param orphanDelay how long documents stay that a move left behind
  * @param memoryBytes memory of the storage engines together, outside the heap
  * @param slowMillis operations that took longer are logged
+ * @param authentication present if clients must authenticate
  */
 public record ClusterSettings(
         int shards,
@@ -35,7 +36,25 @@ public record ClusterSettings(
         Duration balancerIdle,
         Duration orphanDelay,
         long memoryBytes,
-        int slowMillis) {
+        int slowMillis,
+        Optional<Authentication> authentication) {
+    /**
+     * Access control with a user {@code root}.
+     *
+     * @param rootPassword empty to generate one at the first start
+     */
+    public record Authentication(Optional<String> rootPassword) {
+        public Authentication {
+            Check.that(rootPassword.filter(String::isEmpty).isEmpty(), "the root password must not be empty");
+        }
+
+        /** Omits the password. */
+        @Override
+        public String toString() {
+            return "Authentication";
+        }
+    }
+
     /** Members of a set, as many as may vote. */
     public static final int MAX_MEMBERS = 7;
 
@@ -65,6 +84,36 @@ public record ClusterSettings(
         bindIps = List.copyOf(bindIps);
     }
 
+    /** Creates settings without access control. */
+    public ClusterSettings(
+            int shards,
+            int members,
+            int routers,
+            Optional<Integer> chunkMegabytes,
+            int port,
+            Optional<Path> folder,
+            List<String> bindIps,
+            boolean inMemory,
+            Duration balancerIdle,
+            Duration orphanDelay,
+            long memoryBytes,
+            int slowMillis) {
+        this(
+                shards,
+                members,
+                routers,
+                chunkMegabytes,
+                port,
+                folder,
+                bindIps,
+                inMemory,
+                balancerIdle,
+                orphanDelay,
+                memoryBytes,
+                slowMillis,
+                Optional.empty());
+    }
+
     /** The fields one by one, for a copy that differs in some. */
     private static final class Copy {
         private int shards;
@@ -77,6 +126,7 @@ public record ClusterSettings(
         private boolean inMemory;
         private Duration balancerIdle;
         private Duration orphanDelay;
+        private Optional<Authentication> authentication = Optional.empty();
     }
 
     private ClusterSettings with(Consumer<Copy> change) {
@@ -91,6 +141,7 @@ public record ClusterSettings(
         copy.inMemory = inMemory;
         copy.balancerIdle = balancerIdle;
         copy.orphanDelay = orphanDelay;
+        copy.authentication = authentication;
         change.accept(copy);
         return new ClusterSettings(
                 copy.shards,
@@ -104,7 +155,8 @@ public record ClusterSettings(
                 copy.balancerIdle,
                 copy.orphanDelay,
                 memoryBytes,
-                slowMillis);
+                slowMillis,
+                copy.authentication);
     }
 
     public ClusterSettings withShards(int number) {
@@ -147,5 +199,18 @@ public record ClusterSettings(
 
     public ClusterSettings withOrphanDelay(Duration delay) {
         return with(copy -> copy.orphanDelay = delay);
+    }
+
+    /**
+     * Enables access control and generates a password for {@code root}. The password is not stored: connection strings
+     * carry it only in the run that created the user.
+     */
+    public ClusterSettings withAuthentication() {
+        return with(copy -> copy.authentication = Optional.of(new Authentication(Optional.empty())));
+    }
+
+    /** Enables access control, and sets the password of {@code root} at every start. */
+    public ClusterSettings withAuthentication(String rootPassword) {
+        return with(copy -> copy.authentication = Optional.of(new Authentication(Optional.of(rootPassword))));
     }
 }

@@ -12,7 +12,6 @@ import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.RouterProcess;
-import io.ostraka.server.process.StartParameters;
 import io.ostraka.server.process.StartRefused;
 import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageLimits;
@@ -67,6 +66,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     private final StorageResources resources;
     private final Optional<Network> network;
     private final ClusterKey key;
+    private final EmbeddedSecurity security;
     private final RecentLog log;
     private final ProcessHooks hooks;
     private final List<MemberProcess> processes = new CopyOnWriteArrayList<>();
@@ -83,6 +83,7 @@ public final class EmbeddedCluster implements AutoCloseable {
                 ? ClusterFolder.open(settings.folder().get(), settings.shards(), settings.members(), ids)
                 : ClusterFolder.temporary(settings.shards(), settings.members(), ids);
         key = ClusterKey.of(folder.key());
+        security = new EmbeddedSecurity(settings.authentication(), folder.path());
         network = settings.inMemory()
                 ? Optional.of(new InMemoryNetwork(new Sockets(FrameBounds.DEFAULT, clock)))
                 : Optional.empty();
@@ -175,6 +176,13 @@ public final class EmbeddedCluster implements AutoCloseable {
         }
         settings.chunkMegabytes().ifPresent(this::setChunkSize);
         writeOnce();
+        security.setUpRoot(
+                command -> client().run(
+                                routers.getFirst().address(),
+                                "admin",
+                                RawDocument.of(command),
+                                operation(command, "admin")),
+                shards.stream().map(this::primaryOf).toList());
     }
 
     private static RuntimeException cause(CompletionException e) {
@@ -207,9 +215,10 @@ public final class EmbeddedCluster implements AutoCloseable {
                 hooks,
                 List.of(),
                 new BsonDocument(),
-                StartParameters.DEFAULT,
+                security.parameters(),
                 clock,
-                ids);
+                ids,
+                security.settings());
     }
 
     private EmbeddedSet set(MemberProcess.Kind kind, String name, int place, ExecutorService threads) {
@@ -258,8 +267,12 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** Tells the cluster of a shard, or where a shard it knows is now. */
     private void join(EmbeddedSet shard) {
         BsonDocument command = new BsonDocument("addShard", new BsonString(shard.connectionString()));
-        ReplicaSetClient there = new ReplicaSetClient(client(), config.connectionString());
-        RawDocument unused = there.run("admin", RawDocument.of(command), Map.of(), true, operation(command, "admin"));
+        RawDocument unused = primaryOf(config).run(command);
+    }
+
+    private EmbeddedSecurity.AdminCommands primaryOf(EmbeddedSet set) {
+        return command -> new ReplicaSetClient(client(), set.connectionString())
+                .run("admin", RawDocument.of(command), Map.of(), true, operation(command, "admin"));
     }
 
     private ClusterClient client() {
@@ -307,12 +320,12 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** Where clients connect: all routers. */
     public String connectionString() {
         List<String> hosts = routers.stream().map(RouterProcess::address).toList();
-        return "mongodb://" + String.join(",", hosts) + "/";
+        return security.uriPrefix() + String.join(",", hosts) + "/";
     }
 
     /** One router alone. */
     public String connectionString(int router) {
-        return "mongodb://" + routers.get(router).address() + "/";
+        return security.uriPrefix() + routers.get(router).address() + "/";
     }
 
     /** The address of a shard's first member, for looking at what it holds. */
@@ -322,12 +335,12 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /** The address of one member of a shard, primary or not. */
     public String shardConnectionString(int shard, int member) {
-        return "mongodb://" + shards.get(shard).members().get(member).address() + "/?directConnection=true";
+        return security.uriPrefix() + shards.get(shard).members().get(member).address() + "/?directConnection=true";
     }
 
     /** The address of the first config server. */
     public String configConnectionString() {
-        return "mongodb://" + config.members().getFirst().address() + "/?directConnection=true";
+        return security.uriPrefix() + config.members().getFirst().address() + "/?directConnection=true";
     }
 
     /** The port of the first router. */

@@ -1,0 +1,60 @@
+package io.ostraka.acceptance.fuzz;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.TestSize;
+import java.io.File;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Fuzzes the parsers of untrusted input with Jazzer, in a JVM of its own. Failing inputs are saved in {@code target}. */
+class ParserFuzzTest {
+    private static final String INSTRUMENTED = String.join(
+            File.pathSeparator,
+            "io.ostraka.wire.message.**",
+            "io.ostraka.core.bson.**",
+            "io.ostraka.server.options.**");
+
+    @Test
+    void parsersFailOnlyWithTheirDeclaredErrors(@TempDir Path directory) throws Exception {
+        Path corpus = Files.createDirectory(directory.resolve("corpus"));
+        List<byte[]> seeds = ParserTarget.seeds();
+        for (int i = 0; i < seeds.size(); i++) {
+            Files.write(corpus.resolve("seed" + i), seeds.get(i));
+        }
+        int runs = Integer.getInteger("ostraka.fuzz.runs", TestSize.of(2_000, 200_000));
+        Path log = Path.of("target", "fuzz.log");
+        Process jazzer = new ProcessBuilder(ChildProcess.command(
+                        ChildProcess.classPath(),
+                        "com.code_intelligence.jazzer.Jazzer",
+                        "--target_class=" + ParserTarget.class.getName(),
+                        "--target_args=" + directory.resolve("mongod.conf"),
+                        "--instrumentation_includes=" + INSTRUMENTED,
+                        "--custom_hook_includes=" + INSTRUMENTED,
+                        "--reproducer_path=target",
+                        "--keep_going=10",
+                        "-artifact_prefix=target/",
+                        "-seed=" + Integer.getInteger("ostraka.fuzz.seed", 1),
+                        "-runs=" + runs,
+                        "-max_len=2048",
+                        "-reload=0",
+                        corpus.toString()))
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            assertThat(jazzer.waitFor(30, TimeUnit.MINUTES)).isTrue();
+            assertThat(Files.readString(log, StandardCharsets.ISO_8859_1))
+                    .doesNotContain("== Java Exception")
+                    .contains("Instrumented io.ostraka.core.bson.BsonCheck", "Done " + runs + " runs");
+        } finally {
+            jazzer.destroyForcibly();
+        }
+    }
+}
