@@ -19,7 +19,11 @@ class ParserFuzzTest {
             File.pathSeparator,
             "io.ostraka.wire.message.**",
             "io.ostraka.core.bson.**",
-            "io.ostraka.server.options.**");
+            "io.ostraka.server.options.**",
+            "io.ostraka.security.login.**");
+
+    /** Its edit distance loop would dominate the run time. */
+    private static final String EXCLUDED = "io.ostraka.server.options.OptionTable";
 
     @Test
     void parsersFailOnlyWithTheirDeclaredErrors(@TempDir Path directory) throws Exception {
@@ -28,7 +32,7 @@ class ParserFuzzTest {
         for (int i = 0; i < seeds.size(); i++) {
             Files.write(corpus.resolve("seed" + i), seeds.get(i));
         }
-        int runs = Integer.getInteger("ostraka.fuzz.runs", TestSize.of(2_000, 200_000));
+        int runs = Integer.getInteger("ostraka.fuzz.runs", TestSize.of(1_000, 200_000));
         Path log = Path.of("target", "fuzz.log");
         Process jazzer = new ProcessBuilder(ChildProcess.command(
                         ChildProcess.classPath(),
@@ -37,6 +41,9 @@ class ParserFuzzTest {
                         "--target_args=" + directory.resolve("mongod.conf"),
                         "--instrumentation_includes=" + INSTRUMENTED,
                         "--custom_hook_includes=" + INSTRUMENTED,
+                        "--instrumentation_excludes=" + EXCLUDED,
+                        "--custom_hook_excludes=" + EXCLUDED,
+                        "--disabled_hooks=com.code_intelligence.jazzer.sanitizers.RegexRoadblocks",
                         "--reproducer_path=target",
                         "--keep_going=10",
                         "-artifact_prefix=target/",

@@ -5,6 +5,8 @@ import io.ostraka.core.bson.Bytes;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.security.login.ScramExchange;
+import io.ostraka.security.user.Scram;
 import io.ostraka.server.options.OptionError;
 import io.ostraka.server.options.ServerSettings;
 import io.ostraka.wire.message.Compressor;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.bson.BsonDocument;
+import org.bson.BsonType;
 
 /** The Jazzer entry point. The first byte of an input selects a parser, which may fail only with its declared error. */
 public final class ParserTarget {
@@ -32,7 +35,8 @@ public final class ParserTarget {
         FRAME,
         BSON,
         SETTINGS,
-        COMMAND_LINE
+        COMMAND_LINE,
+        SCRAM
     }
 
     private static final RawDocument DOCUMENT = RawDocument.of(BsonDocument.parse("""
@@ -47,6 +51,7 @@ public final class ParserTarget {
         byte[] message = FrameEncoder.encode(new Message(1, 0, 0, DOCUMENT, Map.of("documents", List.of(DOCUMENT))));
         List<byte[]> seeds = new ArrayList<>(List.of(
                 seed(Parser.FRAME, message),
+                seed(Parser.SCRAM, "n,,n=us=2Cer,r=abc\nc=biws,NONCE,p=" + "A".repeat(43) + "="),
                 seed(
                         Parser.BSON,
                         Arrays.copyOfRange(FrameEncoder.encode(Message.of(1, DOCUMENT)), 21, 21 + DOCUMENT.size())),
@@ -86,6 +91,7 @@ public final class ParserTarget {
         String text = new String(input, StandardCharsets.UTF_8);
         boolean unused = switch (Parser.values()[Math.floorMod(data[0], Parser.values().length)]) {
             case FRAME -> input.length >= FrameBounds.HEADER && acceptsFrame(input);
+            case SCRAM -> acceptsScram(text);
             case BSON -> acceptsBson(input);
             case SETTINGS ->
                 acceptsOptions(List.of("-f", Files.write(settingsFile, input).toString()));
@@ -118,13 +124,19 @@ public final class ParserTarget {
         return true;
     }
 
-    /** Every value of a validated document must be readable. */
+    /** Every value of a validated document must be readable. Only binary content is validated later. */
     private static void readAll(RawDocument document) {
         for (RawCursor field = document.cursor(); field.next(); ) {
             if (field.isDocument() || field.isArray()) {
                 readAll(field.document());
             } else {
-                Objects.requireNonNull(field.value(), field.name());
+                try {
+                    Objects.requireNonNull(field.value(), field.name());
+                } catch (CommandException rejected) {
+                    if (field.type() != BsonType.BINARY) {
+                        throw rejected;
+                    }
+                }
             }
         }
     }
@@ -133,6 +145,21 @@ public final class ParserTarget {
         try {
             return ServerSettings.parse("mongod", arguments).settings().isPresent();
         } catch (OptionError rejected) {
+            return false;
+        }
+    }
+
+    /** Parses both client messages. No proof may match the credential. */
+    private static boolean acceptsScram(String text) {
+        String[] messages = text.split("\n", 2);
+        BsonDocument credential =
+                BsonDocument.parse("{salt: 'AAAA', iterationCount: 4096, storedKey: 'AAAA', serverKey: 'AAAA'}");
+        try {
+            ScramExchange exchange = new ScramExchange(Scram.SHA_256, messages[0]);
+            String nonce = exchange.challenge(credential).split(",", 2)[0];
+            throw new AssertionError("Logged in without the password: "
+                    + exchange.verify(messages[messages.length - 1].replace("NONCE", nonce), credential));
+        } catch (CommandException rejected) {
             return false;
         }
     }

@@ -1,7 +1,9 @@
 package io.ostraka.core.bson;
 
+import io.ostraka.core.error.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.bson.BSONException;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
@@ -57,6 +59,11 @@ final class RawValues {
         document[4] = type;
         document[5] = 'v';
         System.arraycopy(bytes, at, document, 7, size);
-        return new RawBsonDocument(document).get("v");
+        try {
+            return new RawBsonDocument(document).get("v");
+        } catch (BSONException e) {
+            // BsonCheck accepts any binary content, but the old binary subtype repeats its length there.
+            throw ErrorCode.INVALID_BSON.because("Cannot decode a BSON value: %s", e.getMessage());
+        }
     }
 }

@@ -17,6 +17,7 @@ import java.util.Optional;
  */
 public final class OptionTable {
     private static final String FILE = "options.tsv";
+    private static final List<Option> OPTIONS = List.copyOf(read());
 
     private final String program;
     private final Map<String, Option> byFlag = new LinkedHashMap<>();
@@ -25,7 +26,7 @@ public final class OptionTable {
     /** @param program {@code mongod} or {@code mongos} */
     public OptionTable(String program) {
         this.program = program;
-        for (Option option : read()) {
+        for (Option option : OPTIONS) {
             if (option.programs().include(program)) {
                 byFlag.put(option.flag(), option);
                 if (!option.key().isEmpty()) {
@@ -118,7 +119,7 @@ public final class OptionTable {
     /** The table as Markdown rows, for {@code docs/operations/options.md}. */
     public static String markdown() {
         StringBuilder text = new StringBuilder("| Flag | YAML key | Program | Support |\n|---|---|---|---|\n");
-        for (Option option : read()) {
+        for (Option option : OPTIONS) {
             String here = switch (option.treatment()) {
                 case OBEYED -> option.why();
                 case WITHOUT_EFFECT -> "ignored with a warning: " + option.why();

@@ -18,6 +18,9 @@ final class OptionValues {
      * @param source the option as the user wrote it, for error messages
      */
     static void add(Given given, Option option, String value, String source) {
+        if (value.indexOf('\0') >= 0) {
+            throw new OptionError(source + " must not contain a null character.");
+        }
         String lower = value.toLowerCase(Locale.ROOT);
         if (option.treatment() == Option.Treatment.REFUSED) {
             boolean off = lower.equals("false")

@@ -53,6 +53,7 @@ class SettingsFileTest {
             strings = {
                 "security.authorization: true",
                 "bind_ip_all=maybe",
+                "dbpath=a\0b",
                 "bind_ip_all=",
                 "replication.replSetName:",
                 "port=1\nport=2",
