@@ -219,7 +219,7 @@
             </includedLicenses>
             <licenseMerges>
               <licenseMerge>Apache-2.0|The Apache License, Version 2.0|The Apache Software License, version 2.0|Apache License 2.0|Apache License, Version 2.0|Apache License Version 2.0|The Apache Software License, Version 2.0|Apache 2|Apache 2.0</licenseMerge>
-              <licenseMerge>MIT|MIT License|The MIT License</licenseMerge>
+              <licenseMerge>MIT|MIT License|The MIT License|Bouncy Castle Licence</licenseMerge>
               <licenseMerge>BSD|BSD 2-Clause License|BSD-2-Clause|BSD-3-Clause|The BSD License|BSD 3-Clause License|New BSD License|BSD licence</licenseMerge>
               <licenseMerge>EPL-2.0|Eclipse Public License v2.0|EPL 2.0|Eclipse Public License - v 2.0</licenseMerge>
               <licenseMerge>Unicode-3.0|Unicode/ICU License|Unicode License V3</licenseMerge>
