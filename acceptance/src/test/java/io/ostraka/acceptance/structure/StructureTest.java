@@ -52,6 +52,7 @@ class StructureTest {
                         only("com.google.common..", "io.ostraka.query.geo.."),
                         only(
                                 "java.net..",
+                                "io.ostraka.security..",
                                 "io.ostraka.server.embedded..",
                                 "io.ostraka.core.operation..",
                                 "io.ostraka.wire..",

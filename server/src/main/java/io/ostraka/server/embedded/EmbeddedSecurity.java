@@ -94,7 +94,7 @@ final class EmbeddedSecurity {
         BsonDocument command = hasUser(target, root)
                 ? new BsonDocument("updateUser", root)
                 : new BsonDocument("createUser", root).append("roles", new BsonArray(List.of(root)));
-        RawDocument unused = target.run(command.append("pwd", new BsonString(password)));
+        RawDocument _ = target.run(command.append("pwd", new BsonString(password)));
     }
 
     private static boolean hasUser(AdminCommands target, BsonValue selector) {

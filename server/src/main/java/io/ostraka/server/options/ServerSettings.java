@@ -2,7 +2,6 @@ package io.ostraka.server.options;
 
 import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.error.CommandException;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
@@ -16,7 +15,6 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.bson.BsonValue;
-import org.bson.json.JsonParseException;
 
 /**
  * What {@code mongod} and {@code mongos} were started with, checked.
@@ -203,7 +201,8 @@ public record ServerSettings(
             RawDocument filter = RawDocument.of(BsonDocument.parse(text));
             Filter unused = FilterParser.parse(filter);
             return filter;
-        } catch (JsonParseException | CommandException wrong) {
+        } catch (RuntimeException wrong) {
+            // The JSON parser reports bad input with several unrelated exception types.
             throw new OptionError(
                     "--profileFilter must be a filter such as '{\"millis\": {\"$gte\": 50}}': " + wrong.getMessage());
         }

@@ -97,4 +97,10 @@ class SettingsFileTest {
         assertThat(settings.bindIps()).containsExactly("127.0.0.1");
         assertThat(settings.parameters()).containsExactly("a=3", "b=2");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[1]", "{a: ObjectId('x')}", "{a: 99999999999999999999}"})
+    void aMalformedProfileFilterIsAnOptionError(String filter) {
+        assertThatThrownBy(() -> parse("", UTF_8, "--profileFilter", filter)).isInstanceOf(OptionError.class);
+    }
 }
