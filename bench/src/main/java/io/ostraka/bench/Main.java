@@ -8,11 +8,13 @@ import io.ostraka.bench.micro.RoutingMemory;
 import io.ostraka.bench.moves.DrainBench;
 import io.ostraka.bench.moves.MovesBench;
 import io.ostraka.bench.moves.ReshardBench;
+import io.ostraka.bench.processes.HedgingBench;
+import io.ostraka.bench.processes.SecurityBench;
+import io.ostraka.bench.processes.TransactionBench;
 import io.ostraka.bench.replication.ReplicationBench;
 import io.ostraka.bench.scale.ScaleBench;
 import io.ostraka.bench.stream.StreamLatency;
-import io.ostraka.bench.transactions.HedgingBench;
-import io.ostraka.bench.transactions.TransactionBench;
+import java.nio.file.Path;
 import java.util.Arrays;
 
 /** {@code ./ostraka bench}. */
@@ -25,6 +27,7 @@ public final class Main {
                    ostraka bench moves [MEMBERS [PART]] a chunk of 128 MB to and fro, and splits; members of each shard
                    ostraka bench drain [MB]             a shard that holds everything, much of it one chunk, is removed
                    ostraka bench transactions DIR [WARM_UP [WORKLOAD ...]]  transfers and ordered inserts beside the MongoDB in DIR
+                   ostraka bench security [DIR]        the cost of access control and TLS, here or on the MongoDB in DIR
                    ostraka bench hedging               read p99 with one slow secondary
                    ostraka bench streams [INSERTS]      how soon change streams tell of a write
                    ostraka bench lab [DOCUMENTS]        the shard key lab ranks 20 keys
@@ -52,6 +55,7 @@ public final class Main {
             case "micro" -> org.openjdk.jmh.Main.main(rest);
             case "routing-memory" -> RoutingMemory.run();
             case "transactions" -> TransactionBench.run(Arrays.asList(rest));
+            case "security" -> SecurityBench.run(Arrays.stream(rest).findFirst().map(Path::of));
             case "hedging" -> HedgingBench.run();
             case "scale" -> ScaleBench.run();
             case "lab" -> LabBench.candidates(rest.length == 0 ? 100_000 : Integer.parseInt(rest[0]));

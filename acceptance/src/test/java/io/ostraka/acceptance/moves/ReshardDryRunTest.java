@@ -1,8 +1,10 @@
 package io.ostraka.acceptance.moves;
 
+import static io.ostraka.acceptance.support.Templates.format;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.IndexOptions;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.SharedCluster;
 import java.util.List;
@@ -25,11 +27,19 @@ class ReshardDryRunTest {
                         .toList());
         Document before = admin.row("dry_run.c");
         String reshard = "{reshardCollection: 'dry_run.c', key: {k: 'hashed'}, numInitialChunks: 3, dryRun: %s}";
-        Document estimate = admin.run(reshard.formatted("{bytesPerSecond: 1000}"));
-        assertThat(admin.refusal(reshard.formatted("{bytesPerSecond: 0}"))).isEqualTo(2);
-        assertThat(admin.run(reshard.formatted(true))).containsEntry("estimatedSeconds", 1L);
+        Document estimate = admin.run(format(reshard, "{bytesPerSecond: 1000}"));
+        assertThat(admin.refusal(format(reshard, "{bytesPerSecond: 0}"))).isEqualTo(2);
+        assertThat(admin.run(format(reshard, true))).containsEntry("estimatedSeconds", 1L);
+        assertThat(estimate.getList("warnings", String.class)).isEmpty();
+        assertThat(admin.run("{reshardCollection: 'dry_run.c', key: {typo: 1}, dryRun: true}")
+                        .getList("warnings", String.class))
+                .hasSize(1);
         assertThat(admin.row("dry_run.c")).isEqualTo(before);
-        admin.run(reshard.formatted(false));
+        String unique = database.getCollection("c")
+                .createIndex(Document.parse("{_id: 1, text: 1}"), new IndexOptions().unique(true));
+        assertThat(admin.refusal(format(reshard, true))).isEqualTo(72);
+        database.getCollection("c").dropIndex(unique);
+        admin.run(format(reshard, false));
         Document actual = database.runCommand(new Document("collStats", "c")).get("shards", Document.class);
         assertThat(estimate.getList("shards", Document.class)).hasSize(3).allSatisfy(shard -> {
             long size = actual.getEmbedded(List.of(shard.getString("shard"), "size"), Number.class)

@@ -1,5 +1,7 @@
 package io.ostraka.acceptance.reference;
 
+import static io.ostraka.acceptance.support.Templates.format;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -52,7 +54,7 @@ final class TransactionFamily implements Family {
         int id = draw.between(0, 8);
         int key = draw.between(0, 8);
         String one =
-                draw.between(0, 1) == 0 ? "{_id: %d, k: %d}".formatted(id, id) : "{_id: {$in: [%d, -1]}}".formatted(id);
+                draw.between(0, 1) == 0 ? format("{_id: %d, k: %d}", id, id) : format("{_id: {$in: [%d, -1]}}", id);
         String many =
                 List.of("{}", "{k: {$gte: " + key + "}}", "{n: " + id % 4 + "}").get(draw.between(0, 2));
         String update = List.of(
@@ -62,31 +64,36 @@ final class TransactionFamily implements Family {
                         "[{$set: {k: '$n'}}]",
                         "{$unset: {k: 1}}")
                 .get(draw.between(0, 4));
-        String absent = "{_id: %d, k: %d}".formatted(newId, id);
+        String absent = format("{_id: %d, k: %d}", newId, id);
         return switch (draw.between(0, 13)) {
-            case 0 -> "{find: '@coll', filter: %s, sort: {_id: 1}}".formatted(many);
+            case 0 -> format("{find: '@coll', filter: %s, sort: {_id: 1}}", many);
             case 1 ->
-                "{aggregate: '@coll', pipeline: [{$match: %s}, {$group: {_id: null, sum: {$sum: '$n'}, count: {$sum: 1}}}], cursor: {}}"
-                        .formatted(many);
+                format(
+                        "{aggregate: '@coll', pipeline: [{$match: %s}, {$group: {_id: null, sum: {$sum: '$n'}, count: {$sum: 1}}}], cursor: {}}",
+                        many);
             case 2 ->
-                "{aggregate: '@coll', pipeline: [{$match: %s}, {$lookup: {from: '@coll', localField: 'n', foreignField: '_id', as: 'r'}}, {$project: {'r.k': 1}}], cursor: {}}"
-                        .formatted(one);
+                format(
+                        "{aggregate: '@coll', pipeline: [{$match: %s}, {$lookup: {from: '@coll', localField: 'n', foreignField: '_id', as: 'r'}}, {$project: {'r.k': 1}}], cursor: {}}",
+                        one);
             case 3 ->
-                "{insert: '@coll', documents: [{_id: %d, k: %d, n: 1}, {_id: %d, k: %d, n: 2}]}"
-                        .formatted(newId, id, newId + 1, key);
-            case 4 -> "{insert: '@coll', documents: [%s, %s]}".formatted(absent, absent);
-            case 5, 6 -> "{update: '@coll', updates: [{q: %s, u: %s}]}".formatted(one, update);
-            case 7 -> "{update: '@coll', updates: [{q: %s, u: {$inc: {n: 1}}, multi: true}]}".formatted(many);
-            case 8 -> "{update: '@coll', updates: [{q: %s, u: %s, upsert: true}]}".formatted(absent, update);
-            case 9 -> "{delete: '@coll', deletes: [{q: %s, limit: 1}]}".formatted(one);
-            case 10 -> "{delete: '@coll', deletes: [{q: %s, limit: 0}]}".formatted(many);
+                format(
+                        "{insert: '@coll', documents: [{_id: %d, k: %d, n: 1}, {_id: %d, k: %d, n: 2}]}",
+                        newId, id, newId + 1, key);
+            case 4 -> format("{insert: '@coll', documents: [%s, %s]}", absent, absent);
+            case 5, 6 -> format("{update: '@coll', updates: [{q: %s, u: %s}]}", one, update);
+            case 7 -> format("{update: '@coll', updates: [{q: %s, u: {$inc: {n: 1}}, multi: true}]}", many);
+            case 8 -> format("{update: '@coll', updates: [{q: %s, u: %s, upsert: true}]}", absent, update);
+            case 9 -> format("{delete: '@coll', deletes: [{q: %s, limit: 1}]}", one);
+            case 10 -> format("{delete: '@coll', deletes: [{q: %s, limit: 0}]}", many);
             case 11 ->
-                "{findAndModify: '@coll', query: %s, sort: {_id: -1}, update: %s, new: %s}"
-                        .formatted(many, update, id % 2 == 0);
+                format(
+                        "{findAndModify: '@coll', query: %s, sort: {_id: -1}, update: %s, new: %s}",
+                        many, update, id % 2 == 0);
             case 12 ->
-                "{findAndModify: '@coll', query: %s, update: %s, upsert: true, new: %s}"
-                        .formatted(absent, update, key % 2 == 0);
-            default -> "{findAndModify: '@coll', query: %s, remove: true}".formatted(one);
+                format(
+                        "{findAndModify: '@coll', query: %s, update: %s, upsert: true, new: %s}",
+                        absent, update, key % 2 == 0);
+            default -> format("{findAndModify: '@coll', query: %s, remove: true}", one);
         };
     }
 

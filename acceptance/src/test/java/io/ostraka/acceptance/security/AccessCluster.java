@@ -1,5 +1,7 @@
 package io.ostraka.acceptance.security;
 
+import static io.ostraka.acceptance.support.Templates.format;
+
 import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
 import com.mongodb.MongoCredential;
@@ -47,8 +49,9 @@ final class AccessCluster implements AutoCloseable {
         List.of(member, router).forEach(AccessCluster::createRoot);
         for (String name : List.of("shard0", "shard1")) {
             new Admin(client(router, "root"))
-                    .run("{addShard: '%s'}"
-                            .formatted(start(MemberProcess.Kind.SHARD, name).connectionString()));
+                    .run(format(
+                            "{addShard: '%s'}",
+                            start(MemberProcess.Kind.SHARD, name).connectionString()));
         }
     }
 
@@ -61,8 +64,9 @@ final class AccessCluster implements AutoCloseable {
 
     static void createUser(MongoClient client, String name, String roles) {
         new Admin(client)
-                .run("{createUser: '%s', pwd: '%s', roles: %s, mechanisms: ['SCRAM-SHA-1']}"
-                        .formatted(name, PASSWORD, roles));
+                .run(format(
+                        "{createUser: '%s', pwd: '%s', roles: %s, mechanisms: ['SCRAM-SHA-1']}",
+                        name, PASSWORD, roles));
     }
 
     static MongoClient connect(String host, String user) {

@@ -3,6 +3,7 @@ package io.ostraka.acceptance.security;
 import static io.ostraka.acceptance.security.AccessCluster.code;
 import static io.ostraka.acceptance.security.AccessCluster.createUser;
 import static io.ostraka.acceptance.security.AccessCluster.run;
+import static io.ostraka.acceptance.support.Templates.format;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -209,14 +210,14 @@ class AccessControlTest {
             open.updateMany(session, new Document(), Updates.set("n", 1));
             long cursor =
                     open.find(session).batchSize(1).cursor().getServerCursor().getId();
-            assertThat(code(other, "{getMore: NumberLong(%d), collection: 'open'}".formatted(cursor)))
+            assertThat(code(other, format("{getMore: NumberLong(%d), collection: 'open'}", cursor)))
                     .isEqualTo(13);
-            assertThat(code(other, "{killCursors: 'open', cursors: [NumberLong(%d)]}".formatted(cursor)))
+            assertThat(code(other, format("{killCursors: 'open', cursors: [NumberLong(%d)]}", cursor)))
                     .isEqualTo(13);
             BsonDocument id = User.authenticated("owner", "admin")
                     .session(RawDocument.of(session.getServerSession().getIdentifier()))
                     .toBson();
-            run(other, "{killSessions: [%s], $db: 'admin'}".formatted(id.toJson()));
+            run(other, format("{killSessions: [%s], $db: 'admin'}", id.toJson()));
             assertThat(other.getDatabase("admin").aggregate(List.of(Document.parse("{$listLocalSessions: {}}"))))
                     .hasSize(1);
             assertThat(other.getDatabase("admin")
@@ -234,7 +235,7 @@ class AccessControlTest {
     void theAuditLogAndProfilerRecordEventsWithoutPasswords() throws IOException {
         MongoClient member = cluster.client(cluster.member, "root");
         run(member, "{profile: 2}");
-        run(member, "{createUser: 'audited', pwd: '%s', roles: []}".formatted(AccessCluster.PASSWORD));
+        run(member, format("{createUser: 'audited', pwd: '%s', roles: []}", AccessCluster.PASSWORD));
         assertThat(run(member, "{find: 'system.profile'}").toString())
                 .contains("audited")
                 .doesNotContain(AccessCluster.PASSWORD);

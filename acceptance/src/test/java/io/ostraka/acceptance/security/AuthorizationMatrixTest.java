@@ -1,5 +1,6 @@
 package io.ostraka.acceptance.security;
 
+import static io.ostraka.acceptance.support.Templates.format;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.ConnectionString;
@@ -88,7 +89,7 @@ class AuthorizationMatrixTest {
                 .toList();
         return USERS.stream()
                 .filter(user -> !exempt.contains(user)
-                        && AccessCluster.code(users.get(user), "{%s: 'd.missing', $db: 'admin'}".formatted(command))
+                        && AccessCluster.code(users.get(user), format("{%s: 'd.missing', $db: 'admin'}", command))
                                 != UNAUTHORIZED)
                 .map(user -> user + " may run " + command)
                 .toList();
@@ -147,8 +148,9 @@ class AuthorizationMatrixTest {
                         loginName(user),
                         user.equals("noRoles")
                                 ? "[]"
-                                : "[{role: '%s', db: '%s'}]"
-                                        .formatted(user, BuiltinRoles.exists(user, "d") ? "d" : "admin")));
+                                : format(
+                                        "[{role: '%s', db: '%s'}]",
+                                        user, BuiltinRoles.exists(user, "d") ? "d" : "admin")));
         return users;
     }
 

@@ -1,5 +1,6 @@
 package io.ostraka.acceptance.simulation;
 
+import static io.ostraka.acceptance.support.Templates.format;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.acceptance.histories.Attempt;
@@ -44,12 +45,13 @@ final class TransactionScenario {
     /** Returns the number of committed transactions. */
     int run() {
         Client client = world.client();
-        admin(client, "{shardCollection: '%s', key: {k: 1}}".formatted(namespace));
+        admin(client, format("{shardCollection: '%s', key: {k: 1}}", namespace));
         for (int shard = 0; shard < 3; shard++) {
             admin(
                     client,
-                    "{moveRange: '%s', min: {k: %d}, max: {k: %d}, toShard: 'shard%d'}"
-                            .formatted(namespace, 3 * shard, 3 * shard + 3, shard));
+                    format(
+                            "{moveRange: '%s', min: {k: %d}, max: {k: %d}, toShard: 'shard%d'}",
+                            namespace, 3 * shard, 3 * shard + 3, shard));
         }
         insert(client, 0, ACCOUNTS);
         world.failures().begin();
@@ -94,8 +96,9 @@ final class TransactionScenario {
             try {
                 admin(
                         client,
-                        "{moveChunk: '%s', find: {k: %d}, to: 'shard%d'}"
-                                .formatted(namespace, random.nextInt(ACCOUNTS), random.nextInt(3)));
+                        format(
+                                "{moveChunk: '%s', find: {k: %d}, to: 'shard%d'}",
+                                namespace, random.nextInt(ACCOUNTS), random.nextInt(3)));
             } catch (CommandException aborted) {
                 assertThat(aborted.code()).isNotEqualTo(ErrorCode.INTERNAL_ERROR);
             }
@@ -123,7 +126,7 @@ final class TransactionScenario {
                     for (int low = 0; low < ACCOUNTS; low += 3) {
                         all.addAll(find(
                                 transaction,
-                                "{_id: {$lt: %d}, k: {$gte: %d, $lt: %d}}".formatted(ACCOUNTS, low, low + 3)));
+                                format("{_id: {$lt: %d}, k: {$gte: %d, $lt: %d}}", ACCOUNTS, low, low + 3)));
                     }
                     checkTotal(all);
                     all.forEach(account -> operations.add(read(account)));
@@ -142,18 +145,19 @@ final class TransactionScenario {
 
     /** Even accounts keep their shard key, so they can be targeted. */
     private void deposit(SimulatedTransaction transaction, int id, int amount, List<Op> operations) {
-        String filter = id % 2 == 0 ? "{_id: %d, k: %d}".formatted(id, id) : "{_id: %d}".formatted(id);
+        String filter = id % 2 == 0 ? format("{_id: %d, k: %d}", id, id) : format("{_id: %d}", id);
         List<BsonDocument> found = find(transaction, filter);
         assertThat(found).as(ANOMALY).hasSize(1);
         operations.add(read(found.getFirst()));
         operations.add(new Op.Append(id, ++appended));
-        var _ = transaction.statement("{update: '%s', updates: [{q: %s, u: {$set: {balance: %d}, $push: {list: %d}}}]}"
-                .formatted(name, filter, number(found.getFirst(), "balance") + amount, appended));
+        var _ = transaction.statement(format(
+                "{update: '%s', updates: [{q: %s, u: {$set: {balance: %d}, $push: {list: %d}}}]}",
+                name, filter, number(found.getFirst(), "balance") + amount, appended));
     }
 
     private List<BsonDocument> find(SimulatedTransaction transaction, String filter) {
         return transaction
-                .statement("{find: '%s', filter: %s}".formatted(name, filter))
+                .statement(format("{find: '%s', filter: %s}", name, filter))
                 .getDocument("cursor")
                 .getArray("firstBatch")
                 .stream()
@@ -172,9 +176,9 @@ final class TransactionScenario {
     private List<BsonDocument> accounts(Client client) {
         return client.all(
                 World.DATABASE,
-                BsonDocument.parse(
-                        "{find: '%s', filter: {_id: {$lt: %d}}, sort: {_id: 1}, readConcern: {afterClusterTime: Timestamp(1, 1)}}"
-                                .formatted(name, ACCOUNTS)));
+                BsonDocument.parse(format(
+                        "{find: '%s', filter: {_id: {$lt: %d}}, sort: {_id: 1}, readConcern: {afterClusterTime: Timestamp(1, 1)}}",
+                        name, ACCOUNTS)));
     }
 
     /** The filter matches several documents, so a retry that is not recognized would update a second one. */
@@ -186,8 +190,9 @@ final class TransactionScenario {
             write(
                     client,
                     1,
-                    "{update: '%s', updates: [{q: %s, u: {$set: {k: %d}, $inc: {moves: 1}}}]}"
-                            .formatted(name, filter, random.nextInt(ACCOUNTS)));
+                    format(
+                            "{update: '%s', updates: [{q: %s, u: {$set: {k: %d}, $inc: {moves: 1}}}]}",
+                            name, filter, random.nextInt(ACCOUNTS)));
         }
     }
 
@@ -199,8 +204,9 @@ final class TransactionScenario {
             write(
                     client,
                     1,
-                    "{update: '%s', updates: [{q: {k: 0, absent: true}, u: {$set: {k: 8}}, upsert: true}]}"
-                            .formatted(name));
+                    format(
+                            "{update: '%s', updates: [{q: {k: 0, absent: true}, u: {$set: {k: 8}}, upsert: true}]}",
+                            name));
         }
     }
 
@@ -208,13 +214,14 @@ final class TransactionScenario {
         write(
                 client,
                 count,
-                "{insert: '%s', documents: %s}"
-                        .formatted(
-                                name,
-                                IntStream.range(first, first + count)
-                                        .mapToObj(id -> "{_id: %d, k: %d, balance: 0, moves: 0, list: []}"
-                                                .formatted(id, first == 0 ? id : 3 * id % ACCOUNTS))
-                                        .toList()));
+                format(
+                        "{insert: '%s', documents: %s}",
+                        name,
+                        IntStream.range(first, first + count)
+                                .mapToObj(id -> format(
+                                        "{_id: %d, k: %d, balance: 0, moves: 0, list: []}",
+                                        id, first == 0 ? id : 3 * id % ACCOUNTS))
+                                .toList()));
     }
 
     private static void write(Client client, int expected, String command) {
@@ -242,7 +249,7 @@ final class TransactionScenario {
                         .anomalies())
                 .as(ANOMALY)
                 .isEmpty();
-        assertThat(client.all(World.DATABASE, BsonDocument.parse("{find: '%s'}".formatted(name))))
+        assertThat(client.all(World.DATABASE, BsonDocument.parse(format("{find: '%s'}", name))))
                 .as(ANOMALY)
                 .hasSize(ACCOUNTS + 2 * (BATCH + 1));
     }

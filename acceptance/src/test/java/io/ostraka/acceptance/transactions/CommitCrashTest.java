@@ -1,5 +1,6 @@
 package io.ostraka.acceptance.transactions;
 
+import static io.ostraka.acceptance.support.Templates.format;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoClients;
@@ -83,13 +84,13 @@ class CommitCrashTest {
                     "mongodb://" + address(i) + "/?directConnection=true&heartbeatFrequencyMS=500")));
             if (i < ROUTER) {
                 Admin member = direct.get(i);
-                member.run("{replSetInitiate: {_id: 'shard%d', members: [{_id: 0, host: '%s'}]}}"
-                        .formatted(i, address(i)));
+                member.run(
+                        format("{replSetInitiate: {_id: 'shard%d', members: [{_id: 0, host: '%s'}]}}", i, address(i)));
                 Awaiting.await(() -> member.run("{hello: 1}").getBoolean("isWritablePrimary"));
             }
         }
         for (int i = 0; i < 3; i++) {
-            direct.getLast().run("{addShard: 'shard%d/%s'}".formatted(i, address(i)));
+            direct.getLast().run(format("{addShard: 'shard%d/%s'}", i, address(i)));
         }
     }
 
@@ -140,7 +141,7 @@ class CommitCrashTest {
         ThreeShards data = ThreeShards.create(admin.client());
         List<String> namespaces = List.of("d.accounts", "d.lists");
         namespaces.forEach(namespace ->
-                admin.run("{shardCollection: '%s', key: {_id: 'hashed'}, numInitialChunks: 9}".formatted(namespace)));
+                admin.run(format("{shardCollection: '%s', key: {_id: 'hashed'}, numInitialChunks: 9}", namespace)));
         List<Workload> workloads = List.of(new Bank(1), new ListAppend(2));
         Chunks chunks = new Chunks(namespaces, 3);
         UnderFaults.run(
@@ -173,9 +174,9 @@ class CommitCrashTest {
         BsonDocument session = new BsonDocument("lsid", new BsonDocument("id", new BsonBinary(new UUID(1, id))))
                 .append("txnNumber", new BsonInt64(id))
                 .append("autocommit", BsonBoolean.FALSE);
-        BsonDocument insert = BsonDocument.parse(
-                "{insert: 'things', documents: [{_id: %d, k: 5}, {_id: %<d, k: 15}, {_id: %<d, k: 25}], startTransaction: true}"
-                        .formatted(id));
+        BsonDocument insert = BsonDocument.parse(format(
+                "{insert: 'things', documents: [{_id: %d, k: 5}, {_id: %<d, k: 15}, {_id: %<d, k: 25}], startTransaction: true}",
+                id));
         insert.putAll(session);
         BsonDocument commit = BsonDocument.parse("{commitTransaction: 1, $db: 'admin'}");
         commit.putAll(session);
@@ -218,9 +219,9 @@ class CommitCrashTest {
         return switch (step) {
             case BEFORE_PREPARE ->
                 !direct.get(ROUTER)
-                        .run(
-                                "{aggregate: 1, cursor: {}, pipeline: [{$currentOp: {localOps: true}}, {$match: {'command.txnNumber': %d}}]}"
-                                        .formatted(number))
+                        .run(format(
+                                "{aggregate: 1, cursor: {}, pipeline: [{$currentOp: {localOps: true}}, {$match: {'command.txnNumber': %d}}]}",
+                                number))
                         .get("cursor", Document.class)
                         .getList("firstBatch", Document.class)
                         .isEmpty();
@@ -252,9 +253,9 @@ class CommitCrashTest {
     private void delay(Step step, String mode) {
         for (int shard = step.firstShard; shard <= step.lastShard; shard++) {
             direct.get(shard)
-                    .run(
-                            "{configureFailPoint: 'failCommand', mode: '%s', data: {failCommands: ['%s'], failInternalCommands: true, blockConnection: true, blockTimeMS: 3000}}"
-                                    .formatted(mode, step.command));
+                    .run(format(
+                            "{configureFailPoint: 'failCommand', mode: '%s', data: {failCommands: ['%s'], failInternalCommands: true, blockConnection: true, blockTimeMS: 3000}}",
+                            mode, step.command));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.ostraka.acceptance.transactions;
 import static com.mongodb.client.model.Filters.eq;
 import static com.mongodb.client.model.Updates.inc;
 import static com.mongodb.client.model.Updates.set;
+import static io.ostraka.acceptance.support.Templates.format;
 import static io.ostraka.acceptance.transactions.ThreeShards.document;
 import static io.ostraka.acceptance.transactions.ThreeShards.failsWith;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -103,9 +104,9 @@ class ShardKeyUpdatesTest {
     @ParameterizedTest
     @ValueSource(strings = {"{k: 1}", "{n: 0}", "{k: -5}"})
     void aRetryAfterAMigrationReturnsTheFirstResult(String filter) {
-        Document write = parse(
-                        "{findAndModify: 'things', query: %s, sort: {k: 1}, update: {$set: {k: 50}, $inc: {n: 1}}, upsert: true, new: true}"
-                                .formatted(filter))
+        Document write = parse(format(
+                        "{findAndModify: 'things', query: %s, sort: {k: 1}, update: {$set: {k: 50}, $inc: {n: 1}}, upsert: true, new: true}",
+                        filter))
                 .append("txnNumber", session.getServerSession().advanceTransactionNumber());
         Object first = data.database().runCommand(session, write).get("value");
         data.admin("{moveChunk: '@db.things', find: {k: 1}, to: 'shard1'}");
@@ -130,7 +131,7 @@ class ShardKeyUpdatesTest {
                             for (int i = 0; i < 25; i++) {
                                 things.updateOne(
                                         eq("_id", 1),
-                                        parse("{$set: {k: %d}, $inc: {n: 1}}".formatted((thread + i) % 3 * 10)));
+                                        parse(format("{$set: {k: %d}, $inc: {n: 1}}", (thread + i) % 3 * 10)));
                             }
                         },
                         Thread::startVirtualThread))

@@ -136,7 +136,7 @@ public final class AnalyzerRequests {
     private static Namespace userNamespace(String name) {
         Namespace namespace = Namespace.parse(name);
         if (Set.of("admin", "config", "local").contains(namespace.database())) {
-            throw ILLEGAL_OPERATION.because("Cannot run against an internal collection");
+            throw ILLEGAL_OPERATION.because("Cannot analyze %s: it is in an internal database", namespace);
         }
         if (namespace.isSystem()) {
             throw ILLEGAL_OPERATION.because("Cannot run against a system collection");

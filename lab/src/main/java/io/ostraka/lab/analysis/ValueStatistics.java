@@ -65,7 +65,7 @@ public record ValueStatistics(
             indexBytes += keys.keyOf(i).length + INDEX_ENTRY_OVERHEAD;
             missing += paths.stream().anyMatch(path -> document.get(path).isNull()) ? 1 : 0;
         }
-        boolean growing = keepsAddingValues(keys);
+        boolean growing = keepsAddingValues(keys) && !repeatsEvenly(keys);
         long projected = Math.max(
                 1, (long) Math.min(keys.distinct() * scale, growing ? Double.MAX_VALUE : estimateDistinct(keys)));
         boolean crowded = !growing && scenario.bytes() / projected > scenario.chunkBytes();
@@ -105,6 +105,23 @@ public record ValueStatistics(
                                 .count()
                         * 2
                 > recent.length;
+    }
+
+    /**
+     * Recognizes a fixed set of values that is larger than the sample. The two occurrences of a repeated value are then
+     * independent: half of the pairs span both halves of the sample, and a quarter lie in the newer half.
+     */
+    private static boolean repeatsEvenly(SortedKeys keys) {
+        int[] byNewerOccurrences = new int[3];
+        for (int group = 0; group < keys.distinct(); group++) {
+            if (keys.frequency(group) == 2) {
+                int rank = keys.firstRank(group);
+                byNewerOccurrences[
+                        2 * keys.documentAt(rank) / keys.size() + 2 * keys.documentAt(rank + 1) / keys.size()]++;
+            }
+        }
+        int pairs = Arrays.stream(byNewerOccurrences).sum();
+        return pairs >= 3 * MIN_REPEATS && byNewerOccurrences[1] > 0.44 * pairs && byNewerOccurrences[2] > 0.2 * pairs;
     }
 
     /** Adds the values that the sample missed, by the bias-corrected Chao1 estimator. */

@@ -28,6 +28,9 @@ public final class Formats {
     }
 
     public static String percent(double share) {
+        if (share >= 0.995 && share < 1 - 1e-9) {
+            return ">99%";
+        }
         return share > 0 && share < 0.005 ? "<1%" : Math.round(share * 100) + "%";
     }
 
@@ -59,6 +62,15 @@ public final class Formats {
         return document.entrySet().stream()
                 .map(field -> name(field.getKey()) + ": " + json(field.getValue()))
                 .collect(Collectors.joining(", ", "{", "}"));
+    }
+
+    /** Like {@link #shell}, but keeps the field order in JavaScript, whose objects put numeric names first. */
+    public static String shellArgument(BsonDocument document) {
+        return document.keySet().stream().skip(1).noneMatch(field -> field.matches("\\d+"))
+                ? shell(document)
+                : document.entrySet().stream()
+                        .map(field -> "[" + quote(field.getKey()) + ", " + json(field.getValue()) + "]")
+                        .collect(Collectors.joining(", ", "new Map([", "])"));
     }
 
     /** Returns a field name, quoted unless it is an identifier. */

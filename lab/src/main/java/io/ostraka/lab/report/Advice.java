@@ -66,6 +66,12 @@ final class Advice {
                         .map(Candidate.Cost::explanation)
                         .collect(Collectors.joining("; "))
                 + ".");
+        if (measures.routing().all().broadcastShare() > 0.5) {
+            measures.routing()
+                    .all()
+                    .whyBroadcast()
+                    .ifPresent(reason -> sentences.add("One cause of its broadcasts: " + reason));
+        }
         if (!best.key().isOfId()) {
             sentences.add(
                     "Each shard enforces a unique _id only among its own documents, and other unique indexes must start with the key.");
@@ -107,7 +113,8 @@ final class Advice {
         if (collection.isShardedBy(candidate.key())) {
             return List.of("// The collection already has this shard key.");
         }
-        String arguments = Formats.quote(collection.namespace().toString()) + ", key: " + candidate.name();
+        String arguments = Formats.quote(collection.namespace().toString()) + ", key: "
+                + Formats.shellArgument(candidate.key().pattern());
         String collation = collection.collation().isPresent() ? ", collation: {locale: \"simple\"}" : "";
         String reshard = "db.adminCommand({reshardCollection: " + arguments + collation + ", numInitialChunks: "
                 + (candidate.measures().growth().initialSplits().size() + 1);
@@ -142,7 +149,8 @@ final class Advice {
         String options = (samePattern.isEmpty() ? "" : ", name: \"shardKey\"") + collation;
         return Optional.of(
                 "db.getSiblingDB(" + Formats.quote(collection.namespace().database()) + ").getCollection("
-                        + Formats.quote(collection.namespace().collection()) + ").createIndex(" + candidate.name()
+                        + Formats.quote(collection.namespace().collection()) + ").createIndex("
+                        + Formats.shellArgument(candidate.key().pattern())
                         + (options.isEmpty() ? "" : ", {" + options.substring(2) + "}") + ");");
     }
 }

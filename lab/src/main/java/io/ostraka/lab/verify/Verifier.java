@@ -193,7 +193,7 @@ public final class Verifier {
             comparisons.add(new Verification.Comparison(
                     "Broadcast queries", predicted.broadcastShare(), measured.broadcastShare()));
             comparisons.add(new Verification.Comparison(
-                    "Shards reached per query", predicted.meanShards() / shards, measured.meanShards() / shards));
+                    "Share of the shards per query", predicted.meanShards() / shards, measured.meanShards() / shards));
         }
         double[] bytes = new double[shards];
         distribution()

@@ -3,6 +3,7 @@ package io.ostraka.lab.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.ostraka.lab.model.Formats;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.bson.BsonDocument;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -161,5 +163,18 @@ class AdviceTest {
         assertThat(Files.readString(page))
                 .contains("&lt;img&gt;", "&lt;script&gt;", "<svg")
                 .doesNotContain("<img", "<script");
+    }
+
+    @Test
+    void aFixedSetOfValuesLargerThanTheSampleMakesJumboChunks() throws IOException {
+        assertThat(analyze(_ -> "a: " + random.nextInt(9_999), _ -> find("a: 1"), "--key", "{a: 1}", "--size", "10TB")
+                        .problems("{a: 1}"))
+                .contains("jumbo chunks");
+    }
+
+    @Test
+    void commandsKeepTheOrderOfANumericFieldName() {
+        assertThat(Formats.shellArgument(BsonDocument.parse("{a: 1, '7': 1}")))
+                .isEqualTo("new Map([[\"a\", 1], [\"7\", 1]])");
     }
 }

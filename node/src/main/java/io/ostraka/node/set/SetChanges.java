@@ -376,7 +376,7 @@ public final class SetChanges {
             if (!(set.group().current() instanceof NoGroup)
                     || !name.equals(set.parts().name())) {
                 throw ALREADY_INITIALIZED.because(
-                        "This member of %s cannot join %s: it is already initialized, or the names differ",
+                        "This member of replica set '%s' cannot join '%s'. Start it with that --replSet name and an empty data directory.",
                         set.parts().name(), name);
             }
             promise.check(leader);

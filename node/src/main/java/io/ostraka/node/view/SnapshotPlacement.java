@@ -34,7 +34,7 @@ public final class SnapshotPlacement {
         }
         if (!unchanged) {
             throw ErrorCode.MIGRATION_CONFLICT.because(
-                    "Collection %s was migrated, renamed or resharded after the snapshot was taken. Retry with a new snapshot.",
+                    "Collection %s was migrated, dropped, renamed or resharded after the snapshot was taken. Retry with a new snapshot.",
                     namespace);
         }
     }

@@ -71,12 +71,7 @@ public final class Authorizer {
                 (caller, _) -> unlessOnCluster(
                         caller, "enableSharding", Resource.ofCollection("config", "tags"), "find", "update", "remove"),
                 "updateZoneKeyRange");
-        if (router) {
-            // A router only replies that it cannot compact.
-            rule(
-                    (caller, fields) -> unlessOnCluster(caller, "compact", DataRules.collection(fields), "compact"),
-                    "compact");
-        }
+
         listings.put("listDatabases", Listings::databases);
         listings.put("listCollections", Listings::collections);
         listings.put("currentOp", (caller, fields) -> Listings.operations(caller, fields, router));

@@ -5,6 +5,7 @@ import io.ostraka.core.error.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.bson.BsonArray;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
@@ -22,6 +23,17 @@ public final class AuthParameters {
     private volatile List<String> mechanisms = SUPPORTED;
     private volatile boolean localhostException = true;
     private volatile long failureDelayMillis = 100;
+
+    private final Predicate<String> memberSubjects;
+
+    /** Takes the test for certificate subjects that authenticate as cluster members. */
+    public AuthParameters(Predicate<String> memberSubjects) {
+        this.memberSubjects = memberSubjects;
+    }
+
+    boolean isMemberSubject(String name) {
+        return memberSubjects.test(name);
+    }
 
     public boolean isEnabled(String mechanism) {
         return mechanisms.contains(mechanism);

@@ -22,6 +22,11 @@ record UserCommands(AuthParameters parameters, Ids ids) {
         if (name.database().equals("local")) {
             throw ErrorCode.BAD_VALUE.because("Cannot create users in the local database");
         }
+        if (name.database().equals(EXTERNAL) && parameters.isMemberSubject(name.name())) {
+            throw ErrorCode.BAD_VALUE.because(
+                    "Cannot create user '%s': its certificate would authenticate as a cluster member. Use another O, OU or DC.",
+                    name.name());
+        }
         var _ = fields.requiredValue("roles");
         if (!name.database().equals(EXTERNAL) && !fields.has("pwd")) {
             throw ErrorCode.BAD_VALUE.because("createUser needs 'pwd', except for a user in the $external database");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.security.user.Scram;
 import java.util.Base64;
+import java.util.Locale;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,9 +15,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ScramExchangeTest {
     private static final Scram SCRAM = Scram.SHA_256;
     private static final byte[] CLIENT_KEY = new byte[32];
-    private static final BsonDocument CREDENTIAL =
-            BsonDocument.parse("{iterationCount: 5000, salt: 'c2FsdA==', storedKey: '%s', serverKey: 'a2V5'}"
-                    .formatted(Base64.getEncoder().encodeToString(SCRAM.hash(CLIENT_KEY))));
+    private static final BsonDocument CREDENTIAL = BsonDocument.parse(String.format(
+            Locale.ROOT,
+            "{iterationCount: 5000, salt: 'c2FsdA==', storedKey: '%s', serverKey: 'a2V5'}",
+            Base64.getEncoder().encodeToString(SCRAM.hash(CLIENT_KEY))));
 
     @Test
     void aProofIsValidOnlyForItsOwnConversation() {

@@ -68,7 +68,7 @@ final class ClusterCommand {
     @Option(
             names = {"--help", "-h"},
             usageHelp = true,
-            description = "this")
+            description = "show this help")
     private boolean help;
 
     private ClusterCommand() {}

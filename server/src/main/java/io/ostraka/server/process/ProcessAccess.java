@@ -22,10 +22,11 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ProcessAccess {
     private final ProcessSettings settings;
-    private final AuthParameters parameters = new AuthParameters();
+    private final AuthParameters parameters;
 
     ProcessAccess(ProcessSettings settings) {
         this.settings = settings;
+        parameters = new AuthParameters(settings.key()::acceptsCertificate);
     }
 
     /** Returns the given server parameters and those of authentication. */

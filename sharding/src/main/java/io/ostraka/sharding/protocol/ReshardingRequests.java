@@ -302,17 +302,20 @@ public final class ReshardingRequests {
     }
 
     /** Coordinator to shard: measures its part of a collection for a dry run. */
-    public record ReshardEstimateRequest(Namespace namespace, ShardKey key) {
+    public record ReshardEstimateRequest(Namespace namespace, ShardKey key, boolean simpleCollation) {
         public static final String NAME = "_shardsvrReshardEstimate";
 
         public static ReshardEstimateRequest parse(Fields fields) {
             return new ReshardEstimateRequest(
                     Namespace.parse(fields.ownString()),
-                    ShardKey.of(fields.requiredDocument("key").toBson()));
+                    ShardKey.of(fields.requiredDocument("key").toBson()),
+                    fields.bool("simpleCollation", false));
         }
 
         public BsonDocument toBson() {
-            return new BsonDocument(NAME, new BsonString(namespace.toString())).append("key", key.toBson());
+            return new BsonDocument(NAME, new BsonString(namespace.toString()))
+                    .append("key", key.toBson())
+                    .append("simpleCollation", BsonBoolean.valueOf(simpleCollation));
         }
     }
 

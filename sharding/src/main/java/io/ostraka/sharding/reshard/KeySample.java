@@ -13,6 +13,7 @@ import io.ostraka.sharding.protocol.Replies.ReshardSampleReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardEstimateReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardEstimateRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardSampleRequest;
+import io.ostraka.sharding.shard.SupportingIndex;
 import io.ostraka.storage.DataFolder;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -58,6 +60,11 @@ final class KeySample {
     }
 
     ReshardEstimateReply sizes(ReshardEstimateRequest request) {
+        views.catalog().find(request.namespace()).ifPresent(collection -> {
+            SupportingIndex rules = new SupportingIndex(request.namespace(), request.key(), false, true, true);
+            rules.checkCollation(collection, request.simpleCollation());
+            var _ = rules.missing(Optional.of(collection), true);
+        });
         List<ReshardEstimateReply.Sample> samples = new ArrayList<>();
         Totals totals = sample(request.namespace(), ESTIMATE_SAMPLES, (collection, document) -> {
             byte[] key = request.key().keyOf(document);

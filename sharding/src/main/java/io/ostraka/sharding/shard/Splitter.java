@@ -140,7 +140,7 @@ public final class Splitter implements AutoCloseable {
         counter.note(key);
         long part = known.get().chunkBytes() / limits.part;
         long before = counter.bytes.getAndAdd(bytes);
-        if (before < part && before + bytes >= part) {
+        if (part > 0 && before / part != (before + bytes) / part) {
             enqueue(id);
         }
     }

@@ -132,7 +132,7 @@ public record SupportingIndex(
             boolean prefixed = ShardedUniqueness.isEnforceable(index.definition(), key);
             if (index.guardsKeys() && !index.definition().isId() && !prefixed) {
                 throw INVALID_OPTIONS.because(
-                        "can't shard collection '%s' with unique index %s: a unique index must start with the shard key %s%s; drop it, or choose a key that it starts with",
+                        "can't shard collection '%s' with unique index %s: a unique index must start with the shard key %s%s. Drop the index, or choose a key that it starts with",
                         namespace,
                         index.definition().keyPattern().toBson().toJson(),
                         key,

@@ -39,7 +39,7 @@ public final class TransactionService implements AutoCloseable {
     private static final long ATTEMPT_TIMEOUT_MILLIS = 5_000;
     private static final int MAX_ATTEMPTS_AT_ONCE = 1_000;
 
-    /** @param duty an operation that is alive only while this member is primary */
+    /** The dependencies. The {@code duty} operation is alive only while this member is primary */
     public record Parts(
             Views views,
             TransactionEnds participant,

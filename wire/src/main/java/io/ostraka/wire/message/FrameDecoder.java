@@ -132,7 +132,8 @@ public final class FrameDecoder {
     private static int sequence(byte[] frame, int at, int end, Map<String, List<RawDocument>> into) {
         int size = end - at < 4 ? 0 : Bytes.getInt(frame, at);
         if (size < 5 || size > end - at) {
-            throw PROTOCOL_ERROR.because("a document sequence has length %d", size);
+            throw PROTOCOL_ERROR.because(
+                    "Invalid OP_MSG: the document sequence length %d is too small or exceeds the message", size);
         }
         int sequenceEnd = at + size;
         int nameAt = at + 4;

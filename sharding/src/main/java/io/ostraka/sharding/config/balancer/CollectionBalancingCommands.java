@@ -7,6 +7,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.spec.ShardingSpecs;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
@@ -16,6 +17,7 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.ShardingSettings;
 import io.ostraka.sharding.config.zones.Zones;
+import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -112,6 +114,11 @@ public final class CollectionBalancingCommands {
             request.autoMerger.ifPresent(on -> row.put("enableAutoMerge", BsonBoolean.valueOf(on)));
             request.defragment.ifPresent(on -> defragment(row, on));
         });
+        if (request.chunkSize.isPresent()) {
+            services.catalog()
+                    .table(request.namespace)
+                    .ifPresent(table -> table.shards().forEach(shard -> refresh(shard, request.namespace, operation)));
+        }
         return new BsonDocument();
     }
 
@@ -136,5 +143,18 @@ public final class CollectionBalancingCommands {
         }
         int unused = merges.mergeAll(request.namespace, shard, request.most, edges);
         return new BsonDocument();
+    }
+
+    /** Makes a shard split by the new chunk size. */
+    private void refresh(ShardId shard, Namespace namespace, Operation operation) {
+        try {
+            var _ = services.shards()
+                    .call(
+                            shard,
+                            new RefreshPlacementRequest(namespace, false).toBson(),
+                            operation.deadline().atMost(5_000));
+        } catch (CommandException unreachable) {
+            // The shard loads the size with its next routing table.
+        }
     }
 }

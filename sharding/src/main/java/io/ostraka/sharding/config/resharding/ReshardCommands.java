@@ -156,7 +156,9 @@ public final class ReshardCommands {
         if (request.dryRun().isPresent()) {
             ReshardEstimate estimate =
                     new ReshardEstimate(wanted.key(), new ReshardChunks(services, row, wanted).parts(operation));
-            BsonDocument measure = new ReshardingRequests.ReshardEstimateRequest(namespace, wanted.key()).toBson();
+            BsonDocument measure = new ReshardingRequests.ReshardEstimateRequest(
+                            namespace, wanted.key(), request.simpleCollation())
+                    .toBson();
             services.catalog()
                     .shards()
                     .forEach(shard -> estimate.add(

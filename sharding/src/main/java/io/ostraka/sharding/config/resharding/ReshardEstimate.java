@@ -9,11 +9,13 @@ import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardEstimateReply;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.bson.BsonArray;
+import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -59,6 +61,7 @@ final class ReshardEstimate {
     private final Map<ShardId, Load> shards = new TreeMap<>();
     private final TreeMap<byte[], Load> recipientsByMin = new TreeMap<>(Arrays::compareUnsigned);
     private int sampled;
+    private final Map<BsonBinary, Integer> frequencies = new HashMap<>();
 
     ReshardEstimate(ShardKey key, List<ReshardPlan.Part> chunks) {
         for (ReshardPlan.Part chunk : chunks) {
@@ -85,6 +88,7 @@ final class ReshardEstimate {
         for (ReshardEstimateReply.Sample sample : reply.samples()) {
             Load recipient = recipientsByMin.floorEntry(sample.key().getData()).getValue();
             recipient.documents += weight;
+            frequencies.merge(sample.key(), 1, Integer::sum);
             recipient.dataBytes += byteWeight * sample.dataBytes();
             recipient.indexBytes += weight * sample.indexBytes();
             recipient.indexEntries += weight * sample.indexEntries();
@@ -112,10 +116,21 @@ final class ReshardEstimate {
         return new BsonDocument("dryRun", BsonBoolean.TRUE)
                 .append("estimatedSeconds", new BsonInt64(longest))
                 .append("shards", list)
+                .append("warnings", warnings())
                 .append("sampledDocuments", new BsonInt32(sampled))
                 .append(
                         "assumedRates",
                         new BsonDocument("bytesPerSecond", new BsonInt64(rates.bytesPerSecond()))
                                 .append("indexEntriesPerSecond", new BsonInt64(rates.indexEntriesPerSecond())));
+    }
+
+    private BsonArray warnings() {
+        boolean skewed = frequencies.values().stream().anyMatch(count -> count > 1 && count > sampled / 2);
+        return new BsonArray(
+                skewed
+                        ? List.of(
+                                new BsonString(
+                                        "Most sampled documents have the same shard key value, so they would share one jumbo chunk. Check the field names."))
+                        : List.of());
     }
 }

@@ -1,4 +1,4 @@
-package io.ostraka.bench.transactions;
+package io.ostraka.bench.processes;
 
 import com.mongodb.ReadConcern;
 import com.mongodb.client.ClientSession;

@@ -1,0 +1,2 @@
+/** Benchmarks that run each server in its own process. */
+package io.ostraka.bench.processes;
