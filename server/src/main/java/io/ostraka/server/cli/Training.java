@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -73,7 +74,11 @@ final class Training {
         try (Link link = new Sockets(FrameBounds.DEFAULT, Clock.SYSTEM).connect(router, CONNECTS)) {
             ask(link, "{hello: 1, helloOk: true, client: {driver: {name: 'training', version: '1'}}}");
             ask(link, "{createIndexes: 'plain', indexes: [{key: {a: 1}, name: 'a_1'}]}");
-            while (Clock.SYSTEM.nanos() < end) {
+            ask(link, "{shardCollection: 'training.sharded', key: {_id: 'hashed'}, $db: 'admin'}");
+            for (long round = 0; Clock.SYSTEM.nanos() < end; round++) {
+                if (round % REQUESTS.size() == 0) {
+                    transfer(link, number, round, random);
+                }
                 String request = REQUESTS.get(random.nextInt(REQUESTS.size()));
                 ask(link, String.format(Locale.ROOT, request, random.nextInt(DOCUMENTS)));
             }
@@ -82,10 +87,23 @@ final class Training {
         }
     }
 
+    private static void transfer(Link link, int session, long number, Random random) throws IOException {
+        String transaction = "lsid: {id: UUID('" + new UUID(1, session) + "')}, txnNumber: NumberLong(" + number
+                + "), autocommit: false}";
+        for (String start : List.of("startTransaction: true, ", "")) {
+            ask(
+                    link,
+                    "{update: 'sharded', updates: [{q: {_id: " + random.nextInt(DOCUMENTS)
+                            + "}, u: {$inc: {n: 1}}, upsert: true}], " + start + transaction);
+        }
+        ask(link, "{commitTransaction: 1, $db: 'admin', " + transaction);
+    }
+
     /** Sends an {@code OP_MSG} as a driver would, and reads the answer, which may well be a refusal. */
     private static void ask(Link link, String command) throws IOException {
-        byte[] body = RawDocument.of(BsonDocument.parse(command).append("$db", new BsonString("training")))
-                .toByteArray();
+        BsonDocument request = BsonDocument.parse(command);
+        request.putIfAbsent("$db", new BsonString("training"));
+        byte[] body = RawDocument.of(request).toByteArray();
         ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + 5 + body.length).order(ByteOrder.LITTLE_ENDIAN);
         frame.putInt(frame.capacity())
                 .putInt(1)
