@@ -1,7 +1,5 @@
 package io.ostraka.server.process;
 
-import static io.ostraka.node.member.TestMember.USERS;
-
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.view.View;
