@@ -113,7 +113,10 @@ public final class ShardServer implements AutoCloseable {
                 parts.counters(),
                 load);
         MoverParts moving = new MoverParts(
-                member,
+                member.parts(),
+                member.transactions(),
+                member.settings().address(),
+                member::disk,
                 parts.client(),
                 config,
                 refresher,

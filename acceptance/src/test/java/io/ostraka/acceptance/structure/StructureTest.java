@@ -101,15 +101,14 @@ class StructureTest {
 
     private static ArchRule memberIsNotAServiceLocator() {
         String assemblers = "NodeCommands|LocalCommands|MemberSections|ShardServer";
-        // Exemptions, like the mover and reshard packages. Do not add to them.
-        String exempt = "SnapshotOpener|Transactional|ListDatabasesCommand";
+
         return noClasses()
                 .that()
                 .resideInAnyPackage("io.ostraka.node..", "io.ostraka.sharding..")
                 .and()
-                .resideOutsideOfPackages("..node.member", "..sharding.mover", "..sharding.reshard")
+                .resideOutsideOfPackages("..node.member")
                 .and()
-                .haveNameNotMatching(".*\\.(" + assemblers + "|" + exempt + ")(\\$.*)?")
+                .haveNameNotMatching(".*\\.(" + assemblers + ")(\\$.*)?")
                 .should()
                 .dependOnClassesThat()
                 .haveFullyQualifiedName("io.ostraka.node.member.Member")

@@ -163,11 +163,11 @@ async function sessions(client, things) {
   assert.strictEqual(await things.countDocuments({ k: 5000 }), 1)
   await client.withSession(async (session) => {
     session.startTransaction()
-    const error = await fails(263, null, async () => {
-      for (let k = 6000; k < 6020; k++) await things.insertOne({ k }, { session }) // more than one shard
-    })
-    assert.ok(error.hasErrorLabel('TransientTransactionError'))
-    await session.abortTransaction()
+    for (let k = 6000; k < 6020; k++) await things.insertOne({ k }, { session }) // more than one shard
+    const inserted = { k: { $gte: 6000, $lt: 6020 } }
+    assert.strictEqual(await things.countDocuments(inserted), 0)
+    await session.commitTransaction()
+    assert.strictEqual((await things.deleteMany(inserted)).deletedCount, 20)
   })
   assert.strictEqual(await things.countDocuments({ k: { $gte: 6000 } }), 0)
 }

@@ -51,6 +51,7 @@ import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.command.support.SourceStage;
 import io.ostraka.node.command.support.StateGate;
 import io.ostraka.node.command.transaction.TransactionCommands;
+import io.ostraka.node.command.transaction.Transactional;
 import io.ostraka.node.command.write.ApplyOpsCommand;
 import io.ostraka.node.command.write.BulkWriteCommand;
 import io.ostraka.node.command.write.DeleteCommand;
@@ -100,7 +101,7 @@ public final class NodeCommands {
         List<Command<?>> all = new ArrayList<>();
         // A direct snapshot read uses the member's current time.
         SnapshotReads.Times now = operation -> {
-            new SnapshotOpener(member).awaitConcern(operation);
+            snapshots(member).awaitConcern(operation);
             return new BsonTimestamp(member.views().time());
         };
         for (Command<?> each : SnapshotReads.wrap(documents(parts), now)) {
@@ -115,7 +116,7 @@ public final class NodeCommands {
                 .forEach(each -> all.add(StateGate.of(each, member.set(), member.views())));
         member.transactions().whenEnded(parts.cursors()::killTransaction);
         all.addAll(new ReplicaSetCommands(
-                        new SnapshotOpener(member),
+                        snapshots(member),
                         new ReplicaSetStatus(
                                 member.views(), member.set(), member.settings().clock()),
                         member.atomicWrite(),
@@ -162,7 +163,7 @@ public final class NodeCommands {
     /** Returns the commands that access one store. */
     private static List<Command<?>> documents(Parts parts) {
         Member member = parts.member();
-        SnapshotOpener reading = new SnapshotOpener(member);
+        SnapshotOpener reading = snapshots(member);
         UpdateExecutor updates = new UpdateExecutor(
                 member.editor(),
                 member::editor,
@@ -252,7 +253,11 @@ public final class NodeCommands {
                 new FindCommand(reading, member.views(), member::context, parts.cursors(), aggregate),
                 insert,
                 new ListCollectionsCommand(reading, member.views(), parts.cursors()),
-                new ListDatabasesCommand(member),
+                new ListDatabasesCommand(
+                        reading,
+                        () -> member.hasLocal()
+                                ? List.of(member.views(), member.local().views())
+                                : List.of(member.views())),
                 new ListIndexesCommand(reading, parts.cursors()),
                 new ReIndexCommand(member.views(), member.indexes(), member.set()),
                 new RenameCollectionCommand(member.settings().guard(), member.collections()),
@@ -292,5 +297,23 @@ public final class NodeCommands {
                 "$currentOp",
                 (_, _, options, _) -> parts.current().documents(CurrentOperations.flag(options, "idleConnections")));
         return stages;
+    }
+
+    public static SnapshotOpener snapshots(Member member) {
+        return new SnapshotOpener(new SnapshotOpener.Parts(
+                member.parts(),
+                member.transactions(),
+                member.set(),
+                member.clock(),
+                member.parameters(),
+                member::context,
+                member::noopAfter));
+    }
+
+    /** Decorates the commands that are allowed in transactions. */
+    public static List<Command<?>> transactional(Member member, List<Command<?>> commands) {
+        return Transactional.wrap(
+                new Transactional.Parts(member.parts(), member.transactions(), member.set(), snapshots(member)),
+                commands);
     }
 }

@@ -12,13 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.NullMarked;
 
-/**
- * The transactions that are prepared and not decided, with their locks, under one leadership: at most one a session. Safe
- * for many threads.
- */
+/** The locks of the prepared transactions in one term, at most one per session. Thread-safe. */
+@NullMarked
 public final class PreparedLocks {
-    /** One of them. */
+    /** A prepared transaction and its locks. */
     public record Held(RawDocument lsid, long number, LockSet locks, CompletableFuture<Void> decided) {}
 
     private final LockTables tables;
@@ -26,7 +25,7 @@ public final class PreparedLocks {
     private final Map<Integer, Long> highestRecords = new HashMap<>();
     private final int highestIdent;
 
-    /** Takes the locks of all that earlier leaders have prepared, before anybody else may have one. */
+    /** Reacquires the locks of transactions that earlier primaries prepared, before any other write can run. */
     public PreparedLocks(LockTables tables, View view) {
         this.tables = tables;
         int highest = view.catalog().highestIdent();
@@ -45,17 +44,17 @@ public final class PreparedLocks {
         bySession.values().forEach(held -> held.decided.complete(null));
     }
 
-    /** The greatest ident that is given away, to what earlier leaders' transactions have made too. */
+    /** The highest collection or index identifier in use, including those of prepared transactions. */
     public int highestIdent() {
         return highestIdent;
     }
 
-    /** The greatest number of a document that earlier leaders' transactions will put into a collection, or 0. */
+    /** The highest record ID that an inherited prepared transaction writes in a collection, or 0. */
     public long highestRecord(int collection) {
         return highestRecords.getOrDefault(collection, 0L);
     }
 
-    /** The one of a session, with this number. */
+    /** Returns a session's prepared transaction if it has this number. */
     public Optional<Held> find(RawDocument lsid, long number) {
         return Optional.ofNullable(bySession.get(lsid)).filter(held -> held.number == number);
     }
@@ -68,17 +67,14 @@ public final class PreparedLocks {
         }
     }
 
-    /** It is committed or aborted, and what it held is free. */
+    /** Releases the locks of a transaction that has committed or aborted. */
     public void decided(Held held) {
         bySession.remove(held.lsid, held);
         held.locks.close();
         boolean unused = held.decided.complete(null);
     }
 
-    /**
-     * Locks a session for something of this number. What the session has prepared before under a lower one must be decided
-     * first, and that needs the session too.
-     */
+    /** Locks a session, after waiting without the lock for the decision on its earlier prepared transaction. */
     public LockSet session(RawDocument lsid, long number, Operation operation) {
         while (true) {
             LockSet session = tables.begin().session(lsid, operation);

@@ -3,8 +3,10 @@ package io.ostraka.node.transaction;
 import java.util.concurrent.atomic.LongAdder;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
+import org.jspecify.annotations.NullMarked;
 
-/** How many transactions began and how they ended, since the member was opened. Safe for many threads. */
+/** Counts a member's transactions for {@code serverStatus}. Thread-safe. */
+@NullMarked
 final class TransactionCounters {
     private final LongAdder started = new LongAdder();
     private final LongAdder committed = new LongAdder();

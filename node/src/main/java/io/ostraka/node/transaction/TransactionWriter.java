@@ -45,13 +45,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 
-/**
- * Writes of one statement of a transaction: evaluated on its View and kept with it until it commits. Waits for no
- * document: what another writer has locked, or has changed since the View, is a conflict. One thread, one statement.
- */
+/** Evaluates one statement's writes on a transaction's snapshot. A locked or since changed document is a write conflict. */
+@NullMarked
 public final class TransactionWriter {
-    /** Databases of the server itself. */
+    /** The server's internal databases. */
     private static final Set<String> OWN_DATABASES = Set.of("admin", "config", "local");
 
     private static final RawDocument INSERTED = new RawBuilder().put("n", 1).build();
@@ -97,7 +96,7 @@ public final class TransactionWriter {
         return new InsertOutcome(inserted, last, List.of());
     }
 
-    /** Errors of the whole statement, not of one document. */
+    /** Whether an error fails the whole command rather than one document. */
     private static boolean endsStatement(CommandException error) {
         return RetryLabels.isTransient(error.code()) || error.code().kind() != ErrorCode.Kind.USER;
     }
@@ -136,7 +135,7 @@ public final class TransactionWriter {
                 collection.namespace());
     }
 
-    /** The collection is about to be written: locks it, and makes it where there is none. */
+    /** Locks a collection for writing, and creates it if it is missing. */
     private CollectionEntry writable(Namespace namespace) {
         ReservedCollections.checkWritable(namespace);
         Optional<CollectionEntry> found = found(namespace);
@@ -173,7 +172,7 @@ public final class TransactionWriter {
         return collection;
     }
 
-    /** Keeps out those who change the collection itself, and sees to it that nobody has since the View. */
+    /** Blocks DDL on a collection, and checks that none has run since the snapshot. */
     private void share(CollectionEntry collection) {
         if (!transaction.isLocked(collection.namespace())) {
             transaction.locks().collectionLate(collection.namespace(), false, operation);
@@ -188,7 +187,7 @@ public final class TransactionWriter {
         }
     }
 
-    /** What was learned of arrays in indexes, and who owns what, may differ. */
+    /** Compares two catalog entries, ignoring multikey flags and chunk ownership. */
     private static boolean isSame(CollectionEntry now, CollectionEntry then) {
         return now.namespace().equals(then.namespace())
                 && now.options().equals(then.options())
@@ -214,7 +213,7 @@ public final class TransactionWriter {
         }
     }
 
-    /** Locks the keys a document takes, and checks that they are free: in the View, and now. */
+    /** Locks a document's unique keys, and checks that they are free both in the snapshot and now. */
     private void take(CollectionEntry collection, RecordId id, List<DocumentKeys> keys, List<DocumentKeys> before) {
         if (!transaction.locks().tryKeys(UniqueCheck.toLock(keys))) {
             throw conflict(collection);
@@ -274,7 +273,7 @@ public final class TransactionWriter {
         });
     }
 
-    /** An error aborts the transaction, also where it is one statement's among others and only told. */
+    /** Aborts the transaction on an error, even one that is reported as a write error. */
     private <T> T failing(Supplier<T> write) {
         try {
             return write.get();
@@ -383,7 +382,7 @@ public final class TransactionWriter {
         return outcome;
     }
 
-    /** Under the lock: the document is as it was when the transaction began. */
+    /** Checks, under the document's lock, that it has not changed since the snapshot. */
     private void checkUnchanged(CollectionEntry collection, RecordId id, RawDocument before) {
         try (View now = parts.views().open()) {
             if (!now.document(collection, id).equals(Optional.of(before))) {
@@ -418,7 +417,7 @@ public final class TransactionWriter {
         checkOwned(collection, keyAfter);
     }
 
-    /** Creates a collection that nobody sees before the commit. False if it is there already, with the same options. */
+    /** Creates a collection that becomes visible at commit. Returns false if it exists with the same options. */
     public boolean create(Namespace namespace, CollectionWriter.Definition definition) {
         Optional<CollectionEntry> existing = found(namespace);
         if (existing.isPresent()) {
@@ -443,7 +442,7 @@ public final class TransactionWriter {
         return true;
     }
 
-    /** Makes indexes on a collection this transaction has created and not filled yet, or creates now. */
+    /** Creates indexes on a collection that this transaction created and that is still empty. */
     public IndexWriter.Created createIndexes(
             Namespace namespace, List<io.ostraka.query.index.IndexDefinition> definitions) {
         boolean made = found(namespace).isEmpty();

@@ -2,9 +2,9 @@ package io.ostraka.server.process;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.sampling.QueryAnalyzer;
+import io.ostraka.node.command.NodeCommands;
 import io.ostraka.node.command.analyzer.AnalyzerCommands;
 import io.ostraka.node.command.analyzer.SampleStore;
-import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.command.support.StateGate;
 import io.ostraka.node.member.Member;
 import io.ostraka.wire.client.ClusterClient;
@@ -25,7 +25,7 @@ final class MemberAnalyzer {
                 member.settings().clock(),
                 member.settings().ids());
         return new AnalyzerCommands(
-                        new SnapshotOpener(member),
+                        NodeCommands.snapshots(member),
                         member.views(),
                         store,
                         member.rules(),

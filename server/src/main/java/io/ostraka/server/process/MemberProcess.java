@@ -12,7 +12,6 @@ import io.ostraka.command.sampling.QueryAnalyzer;
 import io.ostraka.node.command.NodeCommands;
 import io.ostraka.node.command.replication.MemberRole;
 import io.ostraka.node.command.replication.MemberSections;
-import io.ostraka.node.command.transaction.Transactional;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.member.MemberSettings;
@@ -237,7 +236,7 @@ public final class MemberProcess implements AutoCloseable {
         all.add(ConnPoolStatsCommand.of(foundation.client(member.clock()), _ -> new BsonDocument()));
         all.addAll(MemberAnalyzer.commands(member));
         all.addAll(cluster.commands());
-        return CommandTable.of(Transactional.wrap(member, all));
+        return CommandTable.of(NodeCommands.transactional(member, all));
     }
 
     private List<Parameters.Parameter> parameters() {

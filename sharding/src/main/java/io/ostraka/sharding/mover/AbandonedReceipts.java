@@ -49,7 +49,7 @@ final class AbandonedReceipts implements AutoCloseable {
 
     private void look() {
         Map<UUID, BsonDocument> stored;
-        try (View view = parts.member().view()) {
+        try (View view = parts.views().open()) {
             stored = StoredRows.all(view, MoveRows.RECEIPTS).stream()
                     .collect(Collectors.toMap(row -> row.getBinary("_id").asUuid(), row -> row));
         }

@@ -121,7 +121,7 @@ final class MigrationDonor {
     }
 
     private Optional<BsonDocument> stored() {
-        try (View view = parts.member().view()) {
+        try (View view = parts.views().open()) {
             return StoredRows.get(view, MoveRows.DONATIONS, id());
         }
     }
@@ -161,8 +161,8 @@ final class MigrationDonor {
     /** Fixes T0: from here on the oplog holds whatever pages may miss. */
     private BsonDocument begin() {
         parts.deleter().finish(plan.uuid(), range);
-        return parts.member()
-                .transact(
+        return new AtomicWrite(parts.writes())
+                .run(
                         List.of(MoveRows.DONATIONS),
                         List.of(plan.namespace()),
                         parts.operation("moveRange"),
@@ -218,7 +218,7 @@ final class MigrationDonor {
                 awaitCaughtUp();
                 awaitDecided();
                 if (attempts >= STEPS_BACK) {
-                    parts.member().transactions().abortIn(ident(), range);
+                    parts.transactions().abortIn(ident(), range);
                 }
                 if (block()) {
                     return Optional.empty();
@@ -245,7 +245,7 @@ final class MigrationDonor {
     private void startRecipient() {
         long t0 = stored().orElseThrow().getInt64("t0").getValue();
         ReceiveRequest request;
-        try (View view = parts.member().view()) {
+        try (View view = parts.views().open()) {
             CollectionEntry entry = view.catalog()
                     .find(plan.uuid())
                     .orElseThrow(
@@ -323,7 +323,7 @@ final class MigrationDonor {
 
     /** A prepared transaction holds its documents until its coordinator decides; nobody here can end it. */
     private void awaitDecided() {
-        LockTables locks = parts.member().term().locks();
+        LockTables locks = parts.locks();
         // Waiting for later ones too would starve the migration under load.
         Set<LockSet> prepared = locks.preparedIn(ident(), range);
         while (!Collections.disjoint(prepared, locks.preparedIn(ident(), range))) {
@@ -349,8 +349,8 @@ final class MigrationDonor {
         Deadline bound = Deadline.in(parts.clock(), parts.limits().blockedMillis());
         try {
             change(MigrationDonorState.BLOCKED, owned -> owned.block(range), Optional.empty());
-            Operation draining = parts.member().internal("moveRange", bound);
-            parts.member().term().locks().drain(ident(), range, draining);
+            Operation draining = Operation.ofProcess("moveRange", "admin", bound);
+            parts.locks().drain(ident(), range, draining);
             pull.blockAt(time());
             while (pull.drained().isEmpty()) {
                 draining.checkAlive();
@@ -372,8 +372,7 @@ final class MigrationDonor {
     }
 
     private int ident() {
-        return parts.member()
-                .views()
+        return parts.views()
                 .catalog()
                 .find(plan.uuid())
                 .map(CollectionEntry::ident)
@@ -382,7 +381,7 @@ final class MigrationDonor {
     }
 
     private long time() {
-        try (View view = parts.member().view()) {
+        try (View view = parts.views().open()) {
             return view.time();
         }
     }
@@ -398,14 +397,13 @@ final class MigrationDonor {
     private void change(MigrationDonorState state, UnaryOperator<Ownership> ownership, Optional<DocumentSum> drained) {
         boolean done = false;
         while (!done) {
-            Namespace name = parts.member()
-                    .views()
+            Namespace name = parts.views()
                     .catalog()
                     .find(plan.uuid())
                     .map(CollectionEntry::namespace)
                     .orElse(plan.namespace());
-            done = parts.member()
-                    .transact(
+            done = new AtomicWrite(parts.writes())
+                    .run(
                             List.of(MoveRows.DONATIONS),
                             List.of(name),
                             parts.operation("moveRange"),
@@ -492,9 +490,10 @@ final class MigrationDonor {
     }
 
     private void forget() {
-        parts.member().transact(List.of(MoveRows.DONATIONS), List.of(), parts.operation("moveRange"), evaluation -> {
-            boolean ignored = evaluation.delete(MoveRows.DONATIONS, id());
-            return null;
-        });
+        new AtomicWrite(parts.writes())
+                .run(List.of(MoveRows.DONATIONS), List.of(), parts.operation("moveRange"), evaluation -> {
+                    boolean ignored = evaluation.delete(MoveRows.DONATIONS, id());
+                    return null;
+                });
     }
 }

@@ -59,7 +59,7 @@ final class MigrationFeed {
         RawBuilder reply = new RawBuilder(size + 4096).openArray("docs");
         byte[][] last = new byte[1][];
         boolean done;
-        try (View view = parts.member().view()) {
+        try (View view = parts.views().open()) {
             CollectionEntry entry = collection(view);
             ShardKey key = key(entry);
             int[] count = {0};
@@ -146,8 +146,8 @@ final class MigrationFeed {
             }
             // Nothing up to there concerns the move, so it need not be read again.
             from = batch.upTo();
-            CompletableFuture<Object> either = CompletableFuture.anyOf(
-                    told, parts.member().views().progress().reaches(batch.upTo() + 1));
+            CompletableFuture<Object> either =
+                    CompletableFuture.anyOf(told, parts.views().progress().reaches(batch.upTo() + 1));
             awaitQuietly(either, poll, operation);
         }
     }
@@ -169,7 +169,7 @@ final class MigrationFeed {
     }
 
     private OplogBatch batch(long after) {
-        try (View view = parts.member().view()) {
+        try (View view = parts.views().open()) {
             CollectionEntry entry = collection(view);
             ShardKey key = key(entry);
             return OplogBatch.read(

@@ -17,8 +17,10 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.migration.MigrationWriter;
 import io.ostraka.node.view.View;
+import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.protocol.MigrationRequests.MovePageRequest;
@@ -87,7 +89,7 @@ final class MigrationRecipient {
     MigrationRecipient(MoverParts parts, Request request) {
         this.parts = parts;
         this.request = request;
-        asking = parts.member().internal("receive", Deadline.never(parts.clock()));
+        asking = Operation.ofProcess("receive", "admin", Deadline.never(parts.clock()));
     }
 
     private Namespace namespace() {
@@ -107,16 +109,19 @@ final class MigrationRecipient {
         var operation = parts.operation("receive");
         CollectionWriter.Definition definition = new CollectionWriter.Definition(
                 Optional.of(request.plan.uuid()), request.options, request.indexes, Optional.empty());
-        boolean made = parts.member().unseenCollections().createAlike(namespace(), definition, operation);
+        boolean made =
+                new CollectionWriter(parts.writes().unseenWrites()).createAlike(namespace(), definition, operation);
         if (!made && !request.indexes.isEmpty()) {
-            var ignored = parts.member().unseenIndexes().create(namespace(), request.indexes, operation);
+            var ignored =
+                    new IndexWriter(parts.writes().unseenWrites()).create(namespace(), request.indexes, operation);
         }
         KnownPlacement placement = parts.refresher().refresh(namespace(), operation);
         if (!isOf(placement, request.plan.uuid())) {
             // Dropped since the move was planned, and this shard may have been told already: what is made now would
             // stay.
-            boolean unused =
-                    made && parts.member().unseenCollections().drop(namespace(), request.plan.uuid(), operation);
+            boolean unused = made
+                    && new CollectionWriter(parts.writes().unseenWrites())
+                            .drop(namespace(), request.plan.uuid(), operation);
             throw NAMESPACE_NOT_FOUND.because(
                     "'%s' was dropped or recreated after the migration was planned", namespace());
         }
@@ -124,7 +129,7 @@ final class MigrationRecipient {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
                     "Orphaned documents in the range are locked by another operation or transaction. Retry the migration.");
         }
-        row = parts.member().transact(List.of(MoveRows.RECEIPTS), List.of(), operation, evaluation -> {
+        row = new AtomicWrite(parts.writes()).run(List.of(MoveRows.RECEIPTS), List.of(), operation, evaluation -> {
             Optional<BsonDocument> stored = StoredRows.get(evaluation.view(), MoveRows.RECEIPTS, id());
             if (stored.isPresent()) {
                 return stored.get();
@@ -150,7 +155,7 @@ final class MigrationRecipient {
     }
 
     private Optional<BsonDocument> stored() {
-        try (View view = parts.member().view()) {
+        try (View view = parts.views().open()) {
             return StoredRows.get(view, MoveRows.RECEIPTS, id());
         }
     }
@@ -158,14 +163,12 @@ final class MigrationRecipient {
     /** Counts what an earlier job has applied; a fresh receipt has nothing. */
     private void recount() {
         documents = DocumentSum.NONE;
-        try (View view = parts.member().view()) {
+        try (View view = parts.views().open()) {
             CollectionEntry entry = view.catalog().get(namespace());
             KeyIndex index = KeyIndex.of(entry, request.key)
                     .orElseThrow(() -> ErrorCode.INVALID_OPTIONS.because(
                             "'%s' has no shard key index on this shard", namespace()));
-            Operation counting = parts.member()
-                    .internal(
-                            "receive", Deadline.never(parts.member().settings().clock()));
+            Operation counting = Operation.ofProcess("receive", "admin", Deadline.never(parts.clock()));
             boolean ignored = index.walk(view, request.range, Optional.empty(), (_, id) -> {
                 counting.checkAlive();
                 index.document(view, id)
@@ -330,8 +333,7 @@ final class MigrationRecipient {
     }
 
     private void apply(List<MigrationWriter.Moved> changes, BsonDocument next) {
-        DocumentSum written = parts.member()
-                .mover()
+        DocumentSum written = new MigrationWriter(parts.writes())
                 .apply(
                         new MigrationWriter.Target(namespace(), request.plan.uuid(), request.range),
                         changes,
@@ -348,10 +350,11 @@ final class MigrationRecipient {
     /** Everything is here and writers are blocked: from now on the donor may hand over. */
     private void markDrained() {
         BsonDocument next = documents.putInto(MigrationRecipientState.DRAINED.applyTo(row));
-        parts.member().transact(List.of(MoveRows.RECEIPTS), List.of(), parts.operation("receive"), evaluation -> {
-            evaluation.put(MoveRows.RECEIPTS, next);
-            return null;
-        });
+        new AtomicWrite(parts.writes())
+                .run(List.of(MoveRows.RECEIPTS), List.of(), parts.operation("receive"), evaluation -> {
+                    evaluation.put(MoveRows.RECEIPTS, next);
+                    return null;
+                });
         row = next;
         drainedNanos = parts.clock().nanos();
     }

@@ -12,6 +12,7 @@ import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.view.View;
+import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.protocol.MigrationRequests.AbortReceiveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MovePageRequest;
@@ -158,7 +159,7 @@ public final class Mover implements AutoCloseable {
         MovePlan plan = request.plan();
         KeyRange range =
                 stored(MoveRows.DONATIONS, plan.id()).map(MoveRows::range).orElseGet(() -> planned(plan));
-        String self = parts.member().settings().address().get();
+        String self = parts.address().get();
         MigrationDonor donation = new MigrationDonor(parts, plan, range, request.toHosts(), self);
         donations.put(plan.id(), donation);
         return donation;
@@ -255,7 +256,7 @@ public final class Mover implements AutoCloseable {
     }
 
     private Optional<BsonDocument> stored(Namespace rows, UUID plan) {
-        try (View view = parts.member().view()) {
+        try (View view = parts.views().open()) {
             return StoredRows.get(view, rows, new BsonBinary(plan));
         }
     }
@@ -275,11 +276,8 @@ public final class Mover implements AutoCloseable {
         stopReceiving(plan);
         Optional<BsonDocument> row = stored(plan);
         if (row.isPresent()) {
-            boolean isHere = parts.member()
-                    .views()
-                    .catalog()
-                    .find(MoveRows.uuid(row.get()))
-                    .isPresent();
+            boolean isHere =
+                    parts.views().catalog().find(MoveRows.uuid(row.get())).isPresent();
             if (isHere) {
                 parts.deleter()
                         .schedule(
@@ -294,7 +292,7 @@ public final class Mover implements AutoCloseable {
     }
 
     private void forget(UUID plan, Operation operation) {
-        parts.member().transact(List.of(MoveRows.RECEIPTS), List.of(), operation, evaluation -> {
+        new AtomicWrite(parts.writes()).run(List.of(MoveRows.RECEIPTS), List.of(), operation, evaluation -> {
             boolean ignored = evaluation.delete(MoveRows.RECEIPTS, new BsonBinary(plan));
             return null;
         });
@@ -329,7 +327,7 @@ public final class Mover implements AutoCloseable {
                 .flatMap(KnownPlacement::table)
                 .map(table -> table.chunksOf(donation.plan().from()))
                 .orElse(1);
-        try (View view = parts.member().view()) {
+        try (View view = parts.views().open()) {
             return view.catalog()
                     .find(donation.plan().uuid())
                     .map(entry -> view.totals(entry).ownedBytes() / Math.max(1, chunks))

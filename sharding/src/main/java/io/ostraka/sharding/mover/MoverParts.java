@@ -4,12 +4,16 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.lock.LockTables;
+import io.ostraka.node.transaction.Transactions;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.WriteParts;
 import io.ostraka.sharding.loop.ClientLoad;
 import io.ostraka.sharding.shard.ConfigLink;
 import io.ostraka.sharding.shard.PlacementRefresher;
 import io.ostraka.sharding.shard.RangeDeleter;
 import io.ostraka.sharding.stats.ShardCounters;
+import io.ostraka.storage.DataFolder;
 import io.ostraka.wire.client.ClusterClient;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
@@ -21,7 +25,10 @@ import org.bson.BsonDocument;
  *     jobs of its own
  */
 public record MoverParts(
-        Member member,
+        WriteParts writes,
+        Transactions transactions,
+        Supplier<String> address,
+        Supplier<DataFolder.Disk> disk,
         ClusterClient client,
         ConfigLink config,
         PlacementRefresher refresher,
@@ -58,5 +65,14 @@ public record MoverParts(
     /** Asks the config servers. */
     public BsonDocument config(BsonDocument command) {
         return config.call(command, operation(command.getFirstKey()).deadline());
+    }
+
+    public Views views() {
+        return writes.views();
+    }
+
+    /** The locks of the current term. */
+    public LockTables locks() {
+        return writes.terms().current().locks();
     }
 }

@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.SessionRecord;
@@ -42,7 +43,7 @@ public final class SessionFeed {
         int bytes = 0;
         Optional<RecordId> last = Optional.empty();
         boolean on = false;
-        try (View view = parts.member().view()) {
+        try (View view = parts.views().open()) {
             Optional<CollectionEntry> transactions = view.find(ReservedCollections.TRANSACTIONS);
             if (transactions.isPresent()) {
                 RecordStore store = new RecordStore(transactions.get().ident());
@@ -79,7 +80,7 @@ public final class SessionFeed {
     }
 
     private RawDocument whole(SessionRecord record) {
-        return parts.member().sessions().whole(record).toRaw();
+        return new SessionWriter(parts.writes()).whole(record).toRaw();
     }
 
     /** Those of the statements that made some rows, each once. One thread. */
@@ -95,8 +96,7 @@ public final class SessionFeed {
         /** As it is now, which may be later than the row: a record only grows until its session goes on to another number. */
         public void add(RawDocument lsid) {
             if (!sessions.containsKey(lsid)) {
-                parts.member()
-                        .sessions()
+                new SessionWriter(parts.writes())
                         .find(view, lsid)
                         .map(SessionFeed.this::whole)
                         .ifPresent(raw -> {

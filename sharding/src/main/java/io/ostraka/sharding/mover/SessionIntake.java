@@ -2,6 +2,7 @@ package io.ostraka.sharding.mover;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.write.SessionRecord;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -30,11 +31,11 @@ public final class SessionIntake {
             SessionRecord record = SessionRecord.of(each.document());
             records.add(also.map(uuid -> concerning(record, uuid)).orElse(record));
             if (records.size() == SESSIONS_AT_ONCE) {
-                parts.member().sessions().merge(records, parts.operation("receive"));
+                new SessionWriter(parts.writes()).merge(records, parts.operation("receive"));
                 records.clear();
             }
         }
-        parts.member().sessions().merge(records, parts.operation("receive"));
+        new SessionWriter(parts.writes()).merge(records, parts.operation("receive"));
     }
 
     private static SessionRecord concerning(SessionRecord record, UUID collection) {

@@ -68,7 +68,7 @@ final class ReshardDonor implements AutoCloseable {
     }
 
     private List<BsonDocument> rows() {
-        try (View view = parts.member().view()) {
+        try (View view = parts.views().open()) {
             return StoredRows.all(view, ReshardRows.DONORS);
         }
     }
@@ -98,7 +98,7 @@ final class ReshardDonor implements AutoCloseable {
     /** What is served. @throws CommandException of another kind than USER if this shard gives nothing to the resharding */
     Donated donated(UUID id) {
         return known.computeIfAbsent(id, _ -> {
-            try (View view = parts.member().view()) {
+            try (View view = parts.views().open()) {
                 ReshardPlan plan = ReshardRows.plan(row(view, id)
                         .orElseThrow(() ->
                                 HOST_UNREACHABLE.because("Resharding operation %s is unknown on this shard", id)));
@@ -119,7 +119,7 @@ final class ReshardDonor implements AutoCloseable {
      */
     BsonDocument donate(ReshardPlan plan, Operation operation) {
         var unused = parts.refresher().refresh(plan.namespace(), operation);
-        return parts.member().transact(List.of(ReshardRows.DONORS), List.of(), operation, evaluation -> {
+        return new AtomicWrite(parts.writes()).run(List.of(ReshardRows.DONORS), List.of(), operation, evaluation -> {
             Optional<CollectionEntry> entry = evaluation
                     .view()
                     .find(plan.namespace())
@@ -203,19 +203,17 @@ final class ReshardDonor implements AutoCloseable {
             donated.blocksSince(began);
             Thread unused = Thread.ofVirtual().name("unblock " + id).start(() -> unblockLater(id, attempt, bound));
         }
-        Operation draining = parts.member().internal("reshardCollection", bound);
+        Operation draining = Operation.ofProcess("reshardCollection", "admin", bound);
         try {
             CollectionEntry entry =
-                    parts.member().views().catalog().find(donated.plan().uuid()).orElseThrow(ReshardDonor::late);
-            parts.member()
-                    .term()
-                    .locks()
+                    parts.views().catalog().find(donated.plan().uuid()).orElseThrow(ReshardDonor::late);
+            parts.locks()
                     .drain(entry.ident(), all(entry.ownership().orElseThrow().key()), draining);
         } catch (CommandException e) {
             unblock(id, attempt, operation);
             throw e.code() == MAX_TIME_MS_EXPIRED ? late() : e;
         }
-        try (View view = parts.member().view()) {
+        try (View view = parts.views().open()) {
             CollectionEntry entry = view.catalog().find(donated.plan().uuid()).orElseThrow(ReshardDonor::late);
             donated.blockAt(view.time());
             return view.totals(entry).ownedSum().putInto(new BsonDocument("at", new BsonInt64(view.time())));
@@ -240,21 +238,24 @@ final class ReshardDonor implements AutoCloseable {
             UnaryOperator<BsonDocument> state,
             UnaryOperator<Ownership> ownership) {
         Namespace namespace = donated.plan().namespace();
-        return parts.member().transact(List.of(ReshardRows.DONORS), List.of(namespace), operation, evaluation -> {
-            BsonDocument row = row(evaluation.view(), donated.plan().id()).orElseThrow(ReshardDonor::late);
-            BsonDocument next = state.apply(row);
-            if (next.equals(row)) {
-                return false;
-            }
-            evaluation
-                    .view()
-                    .find(namespace)
-                    .filter(entry -> entry.uuid().equals(donated.plan().uuid()))
-                    .flatMap(CollectionEntry::ownership)
-                    .ifPresent(owned -> evaluation.setOwnership(namespace, Optional.of(ownership.apply(owned))));
-            evaluation.put(ReshardRows.DONORS, next);
-            return true;
-        });
+        return new AtomicWrite(parts.writes())
+                .run(List.of(ReshardRows.DONORS), List.of(namespace), operation, evaluation -> {
+                    BsonDocument row =
+                            row(evaluation.view(), donated.plan().id()).orElseThrow(ReshardDonor::late);
+                    BsonDocument next = state.apply(row);
+                    if (next.equals(row)) {
+                        return false;
+                    }
+                    evaluation
+                            .view()
+                            .find(namespace)
+                            .filter(entry -> entry.uuid().equals(donated.plan().uuid()))
+                            .flatMap(CollectionEntry::ownership)
+                            .ifPresent(
+                                    owned -> evaluation.setOwnership(namespace, Optional.of(ownership.apply(owned))));
+                    evaluation.put(ReshardRows.DONORS, next);
+                    return true;
+                });
     }
 
     /** Readers wait as well from now on, and only the config servers let anybody go. */
@@ -286,7 +287,7 @@ final class ReshardDonor implements AutoCloseable {
     }
 
     private void unblockLater(UUID id, int attempt, Deadline bound) {
-        Operation waiting = parts.member().internal("reshardCollection", Deadline.never(parts.clock()));
+        Operation waiting = Operation.ofProcess("reshardCollection", "admin", Deadline.never(parts.clock()));
         if (waiting.waitFor(closed, bound.nanosLeft())) {
             return;
         }
@@ -318,7 +319,7 @@ final class ReshardDonor implements AutoCloseable {
     /** Nothing is left of it here; writers go on. */
     void forget(ReshardPlan plan, Operation operation) {
         Optional<BsonDocument> stored;
-        try (View view = parts.member().view()) {
+        try (View view = parts.views().open()) {
             stored = row(view, plan.id());
         }
         if (stored.isPresent()) {
@@ -328,7 +329,7 @@ final class ReshardDonor implements AutoCloseable {
                     operation,
                     row -> next(row, ReshardDonorState.FOLLOWING, Integer.MAX_VALUE),
                     owned -> owned.release(all(owned.key())));
-            parts.member().transact(List.of(ReshardRows.DONORS), List.of(), operation, evaluation -> {
+            new AtomicWrite(parts.writes()).run(List.of(ReshardRows.DONORS), List.of(), operation, evaluation -> {
                 boolean gone = evaluation.delete(ReshardRows.DONORS, new BsonBinary(plan.id()));
                 return gone;
             });

@@ -68,7 +68,7 @@ final class ReshardFeed {
         RawBuilder reply = new RawBuilder(size + 4096).openArray("docs");
         Optional<RecordId> last = Optional.empty();
         boolean on;
-        try (View view = parts.member().view()) {
+        try (View view = parts.views().open()) {
             CollectionEntry entry = collection(view);
             RecordStore store = new RecordStore(entry.ident());
             int count = 0;
@@ -110,14 +110,14 @@ final class ReshardFeed {
             }
             // Nothing up to there concerns the resharding, so it need not be read again.
             from = batch.upTo();
-            CompletableFuture<?> news = CompletableFuture.anyOf(
-                    ring, parts.member().views().progress().reaches(batch.upTo() + 1));
+            CompletableFuture<?> news =
+                    CompletableFuture.anyOf(ring, parts.views().progress().reaches(batch.upTo() + 1));
             boolean unused = operation.waitFor(news, poll.nanosLeft());
         }
     }
 
     private OplogBatch batch(long after) {
-        try (View view = parts.member().view()) {
+        try (View view = parts.views().open()) {
             CollectionEntry entry = collection(view);
             return OplogBatch.read(
                     view,

@@ -107,7 +107,7 @@ final class ReshardReceipt implements ReshardStream.Owner {
      * them has seen; who writes rows sees all pages, and all other rows.
      */
     private void look() {
-        Operation looking = parts.member().internal("reshardCollection", Deadline.never(parts.clock()));
+        Operation looking = Operation.ofProcess("reshardCollection", "admin", Deadline.never(parts.clock()));
         boolean cloned = looking.await(
                 bell, () -> stopped || streams.stream().allMatch(ReshardStream::isCloned), looking.deadline());
         if (cloned && !stopped && (streams.size() > 1 || streams.getFirst().isResumed())) {
@@ -118,7 +118,7 @@ final class ReshardReceipt implements ReshardStream.Owner {
     }
 
     private void findShared() {
-        try (View view = parts.member().view()) {
+        try (View view = parts.views().open()) {
             CollectionEntry entry = view.catalog().get(request.plan().hidden());
             byte[] before = new byte[0];
             try (Rows rows = view.entries(entry.idIndex())) {

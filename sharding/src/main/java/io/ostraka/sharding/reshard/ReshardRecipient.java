@@ -13,6 +13,7 @@ import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.view.View;
+import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.mover.MoverParts;
@@ -81,7 +82,7 @@ final class ReshardRecipient implements AutoCloseable {
     }
 
     private Totals totals(ReshardPlan plan) {
-        try (View view = parts.member().view()) {
+        try (View view = parts.views().open()) {
             return view.totals(view.catalog().get(plan.hidden()));
         }
     }
@@ -144,16 +145,14 @@ final class ReshardRecipient implements AutoCloseable {
 
     private void make(ReshardReceiveRequest request, Operation operation) {
         ReshardPlan plan = request.plan();
-        Optional<CollectionEntry> left = parts.member()
-                .views()
+        Optional<CollectionEntry> left = parts.views()
                 .catalog()
                 .find(plan.hidden())
                 .filter(entry -> !entry.uuid().equals(plan.newUuid()));
         if (left.isPresent()) {
-            boolean unused = parts.member().collections().drop(plan.hidden(), operation);
+            boolean unused = new CollectionWriter(parts.writes()).drop(plan.hidden(), operation);
         }
-        boolean unused = parts.member()
-                .collections()
+        boolean unused = new CollectionWriter(parts.writes())
                 .create(
                         plan.hidden(),
                         new CollectionWriter.Definition(
@@ -162,7 +161,7 @@ final class ReshardRecipient implements AutoCloseable {
                                 request.indexDefinitions(),
                                 Optional.of(Ownership.of(plan.key(), plan.versionBefore(), KeyRanges.NONE))),
                         operation);
-        parts.member().transact(List.of(ReshardRows.RECIPIENTS), List.of(), operation, evaluation -> {
+        new AtomicWrite(parts.writes()).run(List.of(ReshardRows.RECIPIENTS), List.of(), operation, evaluation -> {
             if (row(evaluation.view(), plan.id()).isEmpty()) {
                 evaluation.put(
                         ReshardRows.RECIPIENTS,
@@ -203,8 +202,7 @@ final class ReshardRecipient implements AutoCloseable {
             if (receipt != null) {
                 receipt.stop();
             }
-            boolean isHere = parts.member()
-                    .views()
+            boolean isHere = parts.views()
                     .catalog()
                     .find(plan.hidden())
                     .filter(entry -> entry.uuid().equals(plan.newUuid()))
@@ -214,14 +212,14 @@ final class ReshardRecipient implements AutoCloseable {
                         "The resharded collection has not replaced the original yet");
             }
             if (isHere) {
-                boolean unused = parts.member().collections().drop(plan.hidden(), operation);
+                boolean unused = new CollectionWriter(parts.writes()).drop(plan.hidden(), operation);
             }
-            for (CollectionEntry entry : parts.member().views().catalog().ofDatabase("config")) {
+            for (CollectionEntry entry : parts.views().catalog().ofDatabase("config")) {
                 if (ReshardRows.isProgress(entry.namespace(), plan.id())) {
-                    boolean unused = parts.member().collections().drop(entry.namespace(), operation);
+                    boolean unused = new CollectionWriter(parts.writes()).drop(entry.namespace(), operation);
                 }
             }
-            parts.member().transact(List.of(ReshardRows.RECIPIENTS), List.of(), operation, evaluation -> {
+            new AtomicWrite(parts.writes()).run(List.of(ReshardRows.RECIPIENTS), List.of(), operation, evaluation -> {
                 boolean gone = evaluation.delete(ReshardRows.RECIPIENTS, new BsonBinary(plan.id()));
                 return gone;
             });

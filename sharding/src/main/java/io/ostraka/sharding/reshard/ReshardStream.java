@@ -87,8 +87,9 @@ final class ReshardStream implements Runnable {
         this.donor = request.donors().get(place);
         this.self = self;
         this.owner = owner;
-        copies = parts.member()
-                .copies(new ReshardWriter.Stream(
+        copies = new ReshardWriter(
+                parts.writes(),
+                new ReshardWriter.Stream(
                         request.plan().hidden(),
                         ReshardRows.progress(request.plan().id(), donor.shard()),
                         place,
@@ -98,7 +99,7 @@ final class ReshardStream implements Runnable {
     }
 
     private BsonDocument stored() {
-        try (View view = parts.member().view()) {
+        try (View view = parts.views().open()) {
             return StoredRows.all(view, ReshardRows.progress(request.plan().id(), donor.shard())).stream()
                     .findFirst()
                     .orElseGet(() -> new BsonDocument("_id", ONLY)

@@ -59,10 +59,7 @@ public final class Resharder implements AutoCloseable {
         this.parts = parts;
         donor = new ReshardDonor(parts);
         sample = new KeySample(
-                parts.member().views(),
-                parts.member().parts().indexer(),
-                parts.member().settings().ids(),
-                parts.member()::disk);
+                parts.views(), parts.writes().indexer(), parts.writes().ids(), parts.disk());
         recipient = new ReshardRecipient(parts, identity);
     }
 

@@ -8,14 +8,15 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * {@code listDatabases}: the databases that have a collection, and the server's own.
@@ -30,13 +31,13 @@ public final class ListDatabasesCommand extends DeclaredCommand<ListDatabasesReq
 
     private record Held(long bytes, long documents) {}
 
-    private final Member member;
+    private final Supplier<List<Views>> stores;
     private final SnapshotOpener reading;
 
-    public ListDatabasesCommand(Member member) {
+    public ListDatabasesCommand(SnapshotOpener reading, Supplier<List<Views>> stores) {
         super(CatalogSpecs.LIST_DATABASES);
-        this.member = member;
-        reading = new SnapshotOpener(member);
+        this.stores = stores;
+        this.reading = reading;
     }
 
     @Override
@@ -67,9 +68,8 @@ public final class ListDatabasesCommand extends DeclaredCommand<ListDatabasesReq
     private Map<String, Held> held() {
         Map<String, Held> found = new TreeMap<>();
         ALWAYS.forEach(name -> found.put(name, new Held(0, 0)));
-        List<Member> stores = member.hasLocal() ? List.of(member, member.local()) : List.of(member);
-        for (Member store : stores) {
-            try (View view = store.view()) {
+        for (Views store : stores.get()) {
+            try (View view = store.open()) {
                 for (String database : view.catalog().databases()) {
                     long size = 0;
                     long documents = 0;

@@ -13,21 +13,31 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.ResolvedView;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.member.MemberParameters;
+import io.ostraka.node.placement.PlacementGuard;
+import io.ostraka.node.prepared.PreparedReads;
+import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.transaction.Transaction;
+import io.ostraka.node.transaction.Transactions;
 import io.ostraka.node.view.SnapshotPlacement;
 import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.run.AllowedIndexes;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.SpillSpace;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
@@ -48,10 +58,26 @@ public final class SnapshotOpener {
     /** How long a secondary waits before requesting a no-op write from the primary. */
     private static final long FOLLOWS_NANOS = 100_000_000;
 
-    private final Member member;
+    /** The dependencies. {@code advance} writes a no-op unless the given time is already applied. */
+    public record Parts(
+            WriteParts writes,
+            Transactions transactions,
+            ReplicaSet set,
+            HybridClock clock,
+            MemberParameters parameters,
+            Function<RunContext.Interruption, RunContext> contexts,
+            BiConsumer<BsonTimestamp, Operation> advance) {}
 
-    public SnapshotOpener(Member member) {
-        this.member = member;
+    private final Parts parts;
+    private final Views views;
+    private final PlacementGuard guard;
+    private final PreparedReads prepared;
+
+    public SnapshotOpener(Parts parts) {
+        this.parts = parts;
+        views = parts.writes().views();
+        guard = parts.writes().guard();
+        prepared = new PreparedReads(views);
     }
 
     /** Opens a snapshot for a collection. The caller closes it. */
@@ -61,7 +87,7 @@ public final class SnapshotOpener {
 
     /** Opens a snapshot for a command that also reads the collections matching {@code concerned}. */
     public Opened open(Operation operation, Namespace namespace, Predicate<Namespace> concerned) {
-        member.settings().guard().arrive(operation, namespace);
+        guard.arrive(operation, namespace);
         try {
             return openChecked(operation, namespace, concerned);
         } catch (CommandException error) {
@@ -81,12 +107,9 @@ public final class SnapshotOpener {
                     ? ParticipantOptions.of(operation).isPresent()
                     : snapshotTime(operation).isPresent()) {
                 SnapshotPlacement.check(
-                        operation,
-                        namespace,
-                        collection,
-                        member.views().catalog().find(namespace));
+                        operation, namespace, collection, views.catalog().find(namespace));
             } else {
-                member.settings().guard().check(operation, namespace, collection);
+                guard.check(operation, namespace, collection);
             }
             collection.ifPresent(CollectionEntry::checkIsCollection);
             return new Opened(view, collection);
@@ -112,7 +135,7 @@ public final class SnapshotOpener {
 
     /** Resolves a view. For a router it throws CommandOnShardedViewNotSupportedOnMongod with the definition. */
     public Optional<ResolvedView> view(Operation operation, Namespace namespace) {
-        Optional<CollectionEntry> entry = member.views().catalog().find(namespace);
+        Optional<CollectionEntry> entry = views.catalog().find(namespace);
         if (entry.isEmpty()
                 && Buckets.isName(namespace)
                 && operation.options().shardVersion().isPresent()) {
@@ -125,8 +148,8 @@ public final class SnapshotOpener {
         if (entry.isEmpty() || !entry.get().isView()) {
             return Optional.empty();
         }
-        member.settings().guard().arrive(operation, namespace);
-        Optional<ResolvedView> resolved = ResolvedView.of(member.views().catalog(), namespace);
+        guard.arrive(operation, namespace);
+        Optional<ResolvedView> resolved = ResolvedView.of(views.catalog(), namespace);
         if (operation.options().shardVersion().isPresent() && resolved.isPresent()) {
             throw resolved.get().forRouter(namespace);
         }
@@ -139,16 +162,12 @@ public final class SnapshotOpener {
         if (asked.isPresent()) {
             return Collation.of(asked);
         }
-        return member.views()
-                .catalog()
-                .find(namespace)
-                .map(CollectionEntry::collation)
-                .orElse(Collation.SIMPLE);
+        return views.catalog().find(namespace).map(CollectionEntry::collation).orElse(Collation.SIMPLE);
     }
 
     /** Opens a snapshot, or borrows the transaction's. The caller closes it. */
     public View view(Operation operation, Predicate<Namespace> concerned) {
-        Optional<View> own = member.transactions().view(operation, concerned);
+        Optional<View> own = parts.transactions().view(operation, concerned);
         if (own.isPresent()) {
             return own.get();
         }
@@ -156,11 +175,11 @@ public final class SnapshotOpener {
         Optional<BsonTimestamp> time = snapshotTime(operation);
         if (time.isEmpty()) {
             awaitPrepared(operation, concerned);
-            return member.view();
+            return views.open();
         }
         View past = at(time.get(), operation);
         try {
-            return member.preparedReads().complete(past, time.get().getValue(), concerned, operation);
+            return prepared.complete(past, time.get().getValue(), concerned, operation);
         } catch (RuntimeException e) {
             past.close();
             throw e;
@@ -180,7 +199,7 @@ public final class SnapshotOpener {
             return new Transaction.Snapshot(view, time, view.prepared());
         }
         Optional<BsonTimestamp> time = snapshotTime(operation);
-        View view = time.isPresent() ? at(time.get(), operation) : member.view();
+        View view = time.isPresent() ? at(time.get(), operation) : views.open();
         return new Transaction.Snapshot(
                 view,
                 time.map(BsonTimestamp::getValue).orElse(view.time()),
@@ -189,19 +208,18 @@ public final class SnapshotOpener {
 
     /** Returns the latest time whose state is final, after waiting until that is at least {@code least}. */
     private long closeTime(long least, Operation operation) {
-        boolean reached = Long.compareUnsigned(member.views().time(), least) >= 0;
-        long closed = member.parts()
+        boolean reached = Long.compareUnsigned(views.time(), least) >= 0;
+        long closed = parts.writes()
                 .proposer()
-                .closeTime(reached ? 0 : least, member.term().leadership(), operation);
-        long applied = member.views().time();
+                .closeTime(reached ? 0 : least, parts.writes().terms().current().leadership(), operation);
+        long applied = views.time();
         return Long.compareUnsigned(closed, applied) > 0 ? closed : applied;
     }
 
     /** Waits for prepared transactions that the session may have seen commit on another shard. */
     public void awaitPrepared(Operation operation, Predicate<Namespace> concerned) {
         if (time(operation, "afterClusterTime").isPresent()) {
-            member.preparedReads()
-                    .await(time(operation, "afterClusterTime").get().getValue(), concerned, operation);
+            prepared.await(time(operation, "afterClusterTime").get().getValue(), concerned, operation);
         }
     }
 
@@ -209,12 +227,12 @@ public final class SnapshotOpener {
     public RunContext spilling(RunContext context, boolean allowed, Operation operation) {
         boolean named = operation.request().find("allowDiskUse") != null;
         RunContext ruled = ruled(context, operation);
-        return allowed && (named || member.parameters().diskUse()) ? ruled : ruled.with(SpillSpace.NONE);
+        return allowed && (named || parts.parameters().diskUse()) ? ruled : ruled.with(SpillSpace.NONE);
     }
 
     /** Returns the operation's query context. */
     public RunContext context(Operation operation) {
-        return ruled(member.context(new DocumentCursor.Puller(operation)), operation);
+        return ruled(parts.contexts().apply(new DocumentCursor.Puller(operation)), operation);
     }
 
     /** Applies the index restrictions of query settings. */
@@ -234,7 +252,7 @@ public final class SnapshotOpener {
         String name = level == null ? "local" : level.string();
         switch (name) {
             case "local", "majority", "available" -> {} // All applied writes are majority-committed.
-            case "linearizable" -> member.noop(operation);
+            case "linearizable" -> new AtomicWrite(parts.writes()).noop(operation);
             case "snapshot" -> {} // The snapshot's time is handled when it is opened.
             default -> throw ErrorCode.BAD_VALUE.because("Unrecognized readConcern level '%s'", name);
         }
@@ -254,20 +272,20 @@ public final class SnapshotOpener {
      * @param what the time's name, for error messages
      */
     public void reach(BsonTimestamp time, String what, Operation operation) {
-        if (Long.compareUnsigned(member.views().time(), time.getValue()) < 0) {
+        if (Long.compareUnsigned(views.time(), time.getValue()) < 0) {
             // The time is from another shard, so an idle member would never reach it.
-            member.clock().heard(time, operation.client().ofCluster());
-            if (Long.compareUnsigned(member.clock().reading().getValue(), time.getValue()) < 0) {
+            parts.clock().heard(time, operation.client().ofCluster());
+            if (Long.compareUnsigned(parts.clock().reading().getValue(), time.getValue()) < 0) {
                 throw INVALID_OPTIONS.because("%s value must not be greater than the current clusterTime", what);
             }
-            if (member.isLeader()) {
-                member.noopAfter(time, operation);
-            } else if (!operation.waitFor(member.views().progress().reaches(time.getValue()), FOLLOWS_NANOS)) {
-                member.set().askForNoop(operation);
+            if (parts.set().group().leadership().isPresent()) {
+                parts.advance().accept(time, operation);
+            } else if (!operation.waitFor(views.progress().reaches(time.getValue()), FOLLOWS_NANOS)) {
+                parts.set().askForNoop(operation);
             }
         }
         operation.await(
-                member.views().progress().reaches(time.getValue()),
+                views.progress().reaches(time.getValue()),
                 LONGEST_WAIT_NANOS,
                 () -> EXCEEDED_TIME_LIMIT.because(
                         "Timed out waiting for this member to reach the session's afterClusterTime. Retry, or "
@@ -277,7 +295,8 @@ public final class SnapshotOpener {
     /** Opens the snapshot at a time. Throws SnapshotTooOld if it has expired. */
     public View at(BsonTimestamp time, Operation operation) {
         // A time that no client sees again need not survive a failover, which saves a write.
-        if (member.isLeader() && RouterTimestamp.SNAPSHOT.of(operation).isPresent()) {
+        if (parts.set().group().leadership().isPresent()
+                && RouterTimestamp.SNAPSHOT.of(operation).isPresent()) {
             var _ = closeTime(time.getValue(), operation);
         } else {
             reach(time, "readConcern atClusterTime", operation);
@@ -286,8 +305,7 @@ public final class SnapshotOpener {
     }
 
     private View retained(long time) {
-        return member.views()
-                .at(time)
+        return views.at(time)
                 .orElseThrow(() -> SNAPSHOT_TOO_OLD.because(
                         "Read timestamp (%d, %d) is older than the oldest available timestamp. Snapshots are retained for up to one minute; start a new one.",
                         time >>> 32, time & 0xFFFFFFFFL));

@@ -9,8 +9,9 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.member.Member;
+import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.transaction.Transactions;
+import io.ostraka.node.write.WriteParts;
 import java.util.List;
 import java.util.Set;
 import org.bson.BsonString;
@@ -32,25 +33,27 @@ public final class Transactional<R> implements CommandDecorator<R> {
             "killCursors",
             "update");
 
-    private final Member member;
+    public record Parts(WriteParts writes, Transactions transactions, ReplicaSet set, SnapshotOpener snapshots) {}
+
+    private final Parts parts;
     private final Command<R> inner;
     private final SnapshotOpener reading;
 
-    private Transactional(Member member, Command<R> inner) {
-        this.member = member;
+    private Transactional(Parts parts, Command<R> inner) {
+        this.parts = parts;
         this.inner = inner;
-        reading = new SnapshotOpener(member);
+        reading = parts.snapshots();
     }
 
     /** Decorates the commands that are allowed in transactions. */
-    public static List<Command<?>> wrap(Member member, List<Command<?>> commands) {
+    public static List<Command<?>> wrap(Parts parts, List<Command<?>> commands) {
         return commands.stream()
-                .<Command<?>>map(command -> wrap(member, command))
+                .<Command<?>>map(command -> wrap(parts, command))
                 .toList();
     }
 
-    private static <R> Command<R> wrap(Member member, Command<R> command) {
-        return ALLOWED.contains(command.name()) ? new Transactional<>(member, command) : command;
+    private static <R> Command<R> wrap(Parts parts, Command<R> command) {
+        return ALLOWED.contains(command.name()) ? new Transactional<>(parts, command) : command;
     }
 
     @Override
@@ -87,23 +90,25 @@ public final class Transactional<R> implements CommandDecorator<R> {
 
     private boolean collectionExists(Operation operation) {
         return operation.request().get(operation.request().firstName()) instanceof BsonString name
-                && member.views()
+                && parts.writes()
+                        .views()
                         .catalog()
                         .find(operation.database() + "." + name.getValue())
                         .isPresent();
     }
 
     private RawDocument statement(R request, boolean restart, Operation operation) {
-        boolean canPrepare = member.formatVersion() >= 2 || member.set().group().isAlone();
+        boolean canPrepare =
+                parts.set().format().current() >= 2 || parts.set().group().isAlone();
         if (!canPrepare
                 && ParticipantOptions.of(operation)
                         .filter(ParticipantOptions::isInternal)
                         .isPresent()) {
             throw ParticipantReply.formatTooOld();
         }
-        return member.transactions()
+        return parts.transactions()
                 .run(
-                        member.parts(),
+                        parts.writes(),
                         new Transactions.Statement(
                                 operation,
                                 restart,
