@@ -13,6 +13,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.User;
 import io.ostraka.core.time.Clock;
 import io.ostraka.security.access.Authorizer;
 import io.ostraka.security.access.Caller;
@@ -96,7 +97,13 @@ public final class RoleBasedAccess implements AccessControl {
             Command<?> command, Fields fields, Client sender, BiFunction<RawDocument, Client, RawDocument> next) {
         String name = command.name();
         if (sender.ofCluster()) {
-            return execute(name, fields.body(), sender, next);
+            return execute(
+                    name,
+                    fields.body(),
+                    fields.rawArray(User.ROLES_FIELD)
+                            .map(roles -> sender.as(User.CLUSTER.withRoles(roles.compact())))
+                            .orElse(sender),
+                    next);
         }
         if (command.needs().scope() == CommandRequirements.Scope.NONE) {
             RawDocument reply = next.apply(fields.body(), sender);

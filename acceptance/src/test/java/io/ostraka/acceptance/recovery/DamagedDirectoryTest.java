@@ -105,9 +105,10 @@ class DamagedDirectoryTest {
 
     @Test
     void aProcessExitsWhenItsStoreFails() throws IOException {
-        Path image = crashImage(false);
-        damageTables(image);
-        try (Mongod mongod = new Mongod(image, "--setParameter", "startupVerificationMegabytes=0").start()) {
+        try (Mongod mongod = new Mongod(root).start()) {
+            // Damage before the start would race with the compaction that follows it.
+            insert(mongod.client());
+            damageTables(root);
             MongoDatabase database = mongod.client().getDatabase("d");
             assertThat(database.runCommand(new Document("validate", "c"))).containsEntry("valid", false);
             assertThatThrownBy(() -> database.runCommand(new Document("compact", "c")))

@@ -13,6 +13,7 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoCursor;
+import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Awaiting;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
+import org.bson.BsonValue;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -125,6 +127,8 @@ class AccessControlTest {
     @Test
     void invalidChangesAreRejected() {
         Map.of(
+                        "{createUser: 'x', pwd: 'p', roles: [], authenticationRestrictions: [{}]}",
+                        162,
                         "{createUser: 'root', pwd: 'p', roles: [], $db: 'admin'}",
                         51003,
                         "{createUser: 'x', pwd: 'p', roles: ['absent']}",
@@ -245,5 +249,34 @@ class AccessControlTest {
                 .noneMatch(line -> line.contains(AccessCluster.PASSWORD))
                 .extracting(line -> Document.parse(line).getString("atype"))
                 .contains("authenticate", "authCheck", "createUser", "shardCollection");
+    }
+
+    @Test
+    void userRolesReachViewsUpdatesAndMergingStages() {
+        for (String host : List.of(cluster.member, cluster.router)) {
+            createUser(cluster.client(host, "root"), "viewer", "[{role: 'readWrite', db: 'v'}]");
+            MongoDatabase database = cluster.client(host, "viewer").getDatabase("v");
+            MongoCollection<Document> collection = database.getCollection("c");
+            List<Document> roles = List.of(Document.parse("{_id: 'v.readWrite', role: 'readWrite', db: 'v'}"));
+            Document hidden = Document.parse("{$expr: {$not: {$in: ['readWrite', '$$USER_ROLES.role']}}}");
+            collection.insertOne(new Document());
+            database.runCommand(new Document("create", "hidden")
+                    .append("viewOn", "c")
+                    .append("pipeline", List.of(new Document("$match", hidden))));
+            assertThat(database.getCollection("hidden").find()).isEmpty();
+            assertThat(database.getCollection("hidden").estimatedDocumentCount())
+                    .isZero();
+            assertThat(collection.distinct("_id", hidden, BsonValue.class)).isEmpty();
+            assertThat(collection.deleteMany(hidden).getDeletedCount()).isZero();
+            collection.updateOne(new Document(), List.of(Document.parse("{$set: {stored: '$$USER_ROLES'}}")));
+            assertThat(collection
+                            .aggregate(List.of(
+                                    Document.parse("{$lookup: {from: 'hidden', pipeline: [], as: 'joined'}}"),
+                                    Document.parse("{$set: {merged: '$$USER_ROLES'}}")))
+                            .first())
+                    .containsEntry("stored", roles)
+                    .containsEntry("merged", roles)
+                    .containsEntry("joined", List.of());
+        }
     }
 }

@@ -60,6 +60,7 @@ class SpecTest {
 
     /** Stages about processes and clusters, which pages of data cannot show. */
     private static final Set<String> STAGES_ELSEWHERE = Set.of(
+            "$listSampledQueries",
             "$changeStream",
             "$changeStreamSplitLargeEvent",
             "$currentOp",

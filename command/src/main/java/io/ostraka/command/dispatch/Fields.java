@@ -10,6 +10,7 @@ import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.User;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -61,11 +62,12 @@ public final class Fields {
             "$transaction",
             "$snapshot",
             "$attempt",
+            User.ROLES_FIELD,
             QueryRules.FIELD,
             "$ostraka");
 
     private static final Set<String> INTERNAL =
-            Set.of("shardVersion", "databaseVersion", "$transaction", "$snapshot", "$attempt");
+            Set.of("shardVersion", "databaseVersion", "$transaction", "$snapshot", "$attempt", User.ROLES_FIELD);
 
     private final String command;
     private final String database;

@@ -17,14 +17,15 @@ import org.jspecify.annotations.NullMarked;
  * A user and their authentication database. The name is empty if unauthenticated.
  *
  * @param digest the {@code uid} of the user's sessions; empty for cluster members and without access control
+ * @param roles the array that {@code $$USER_ROLES} returns; for a cluster member, that of the user it acts for
  */
 @NullMarked
-public record User(String name, String database, Optional<BsonBinary> digest) {
+public record User(String name, String database, Optional<BsonBinary> digest, RawDocument roles) {
     /** A connection that has not authenticated. */
-    public static final User NOBODY = new User("", "", Optional.empty());
+    public static final User NOBODY = new User("", "", Optional.empty(), RawDocument.EMPTY);
 
     /** A process of the same cluster. */
-    public static final User CLUSTER = new User("__system", "local", Optional.empty());
+    public static final User CLUSTER = new User("__system", "local", Optional.empty(), RawDocument.EMPTY);
 
     public static User authenticated(String name, String database) {
         try {
@@ -32,7 +33,8 @@ public record User(String name, String database, Optional<BsonBinary> digest) {
                     name,
                     database,
                     Optional.of(new BsonBinary(MessageDigest.getInstance("SHA-256")
-                            .digest((database + "." + name).getBytes(StandardCharsets.UTF_8)))));
+                            .digest((database + "." + name).getBytes(StandardCharsets.UTF_8)))),
+                    RawDocument.EMPTY);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
@@ -54,5 +56,16 @@ public record User(String name, String database, Optional<BsonBinary> digest) {
                 ? new BsonArray()
                 : new BsonArray(
                         List.of(new BsonDocument("user", new BsonString(name)).append("db", new BsonString(database))));
+    }
+
+    /** The field in which a router passes a user's roles to shards. */
+    public static final String ROLES_FIELD = "$userRoles";
+
+    public User withRoles(RawDocument array) {
+        return new User(name, database, digest, array);
+    }
+
+    public BsonArray roleArray() {
+        return new BsonArray(List.copyOf(roles.toBson().values()));
     }
 }

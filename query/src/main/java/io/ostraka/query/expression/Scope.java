@@ -6,7 +6,6 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.value.Values;
-import org.bson.BsonArray;
 import org.bson.BsonDateTime;
 import org.bson.BsonValue;
 
@@ -68,7 +67,7 @@ public final class Scope {
             case "NOW" -> new BsonDateTime(context.nowMillis());
             case "CLUSTER_TIME" -> context.clusterTime();
             case "REMOVE" -> Values.MISSING;
-            case "USER_ROLES" -> new BsonArray(); // nobody has a role before there are users
+            case "USER_ROLES" -> context.userRoles().get();
             default -> throw UNDEFINED_VARIABLE.because("Use of undefined variable: %s", wanted);
         };
     }

@@ -1,7 +1,9 @@
 package io.ostraka.query.run;
 
 import io.ostraka.query.collation.Collation;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.bson.BsonArray;
 import org.bson.BsonTimestamp;
 
 /**
@@ -26,7 +28,8 @@ public record RunContext(
         Collation collation,
         SpillSpace spill,
         ForeignCollections foreign,
-        AllowedIndexes indexes) {
+        AllowedIndexes indexes,
+        Supplier<BsonArray> userRoles) {
     /** A context in which no other collection can be read, strings compare by their bytes, and all is held in memory. */
     public RunContext(
             long nowMillis,
@@ -43,33 +46,52 @@ public record RunContext(
                 Collation.SIMPLE,
                 SpillSpace.NONE,
                 ForeignCollections.NONE,
-                AllowedIndexes.ALL);
+                AllowedIndexes.ALL,
+                interruption::userRoles);
     }
 
     /** The same, where other collections are read. */
     public RunContext with(ForeignCollections collections) {
         return new RunContext(
-                nowMillis, clusterTime, interruption, random, limits, collation, spill, collections, indexes);
+                nowMillis,
+                clusterTime,
+                interruption,
+                random,
+                limits,
+                collation,
+                spill,
+                collections,
+                indexes,
+                userRoles);
     }
 
     /** The same, ended by somebody else. */
     public RunContext with(Interruption other) {
-        return new RunContext(nowMillis, clusterTime, other, random, limits, collation, spill, foreign, indexes);
+        return new RunContext(
+                nowMillis, clusterTime, other, random, limits, collation, spill, foreign, indexes, userRoles);
     }
 
     /** The same, where strings compare by these rules. */
     public RunContext with(Collation rules) {
-        return new RunContext(nowMillis, clusterTime, interruption, random, limits, rules, spill, foreign, indexes);
+        return new RunContext(
+                nowMillis, clusterTime, interruption, random, limits, rules, spill, foreign, indexes, userRoles);
     }
 
     /** The same, where what memory does not hold goes to disk. */
     public RunContext with(SpillSpace space) {
-        return new RunContext(nowMillis, clusterTime, interruption, random, limits, collation, space, foreign, indexes);
+        return new RunContext(
+                nowMillis, clusterTime, interruption, random, limits, collation, space, foreign, indexes, userRoles);
     }
 
     /** The same, where only these indexes are used. */
     public RunContext with(AllowedIndexes allowed) {
-        return new RunContext(nowMillis, clusterTime, interruption, random, limits, collation, spill, foreign, allowed);
+        return new RunContext(
+                nowMillis, clusterTime, interruption, random, limits, collation, spill, foreign, allowed, userRoles);
+    }
+
+    public RunContext withUserRoles(Supplier<BsonArray> roles) {
+        return new RunContext(
+                nowMillis, clusterTime, interruption, random, limits, collation, spill, foreign, indexes, roles);
     }
 
     /** Ends a query that was killed or is late. */
@@ -80,5 +102,10 @@ public record RunContext(
 
         /** A plan has begun to run; what it has done so far can be asked for at any time. */
         default void began(Work work) {}
+
+        /** The roles of the user whose operation this is. Background work has none. */
+        default BsonArray userRoles() {
+            return new BsonArray();
+        }
     }
 }

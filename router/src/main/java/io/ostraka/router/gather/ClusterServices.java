@@ -51,7 +51,8 @@ public record ClusterServices(
     public RunContext context(Operation operation) {
         return new RunContext(
                         clock.wallMillis(), time.clusterTime(), operation::checkAlive, random, QueryLimits.DEFAULT)
-                .with(spill);
+                .with(spill)
+                .withUserRoles(operation.client().user()::roleArray);
     }
 
     /** All documents of a collection that the config servers keep, as they are now. */

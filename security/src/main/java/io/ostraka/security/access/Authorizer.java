@@ -167,7 +167,7 @@ public final class Authorizer {
     private boolean isForeignCursor(Caller caller, long id) {
         return host.cursors()
                 .owner(id)
-                .filter(owner -> !owner.equals(caller.user()))
+                .filter(owner -> !owner.digest().equals(caller.user().digest()))
                 .isPresent();
     }
 
@@ -175,7 +175,11 @@ public final class Authorizer {
         if (!(fields.requiredValue("op") instanceof BsonNumber id
                 && host.operations().all().stream()
                         .anyMatch(operation -> operation.id() == id.longValue()
-                                && operation.client().user().equals(caller.user())))) {
+                                && operation
+                                        .client()
+                                        .user()
+                                        .digest()
+                                        .equals(caller.user().digest())))) {
             caller.require(Resource.CLUSTER, "killop");
         }
     }

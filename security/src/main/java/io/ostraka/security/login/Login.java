@@ -37,6 +37,9 @@ public final class Login {
             return Optional.empty();
         }
         Optional<Account> current = entry.current().filter(account -> account == checked || account.mayUse(connection));
+        if (current.isPresent() && current.get() != checked) {
+            user = user.withRoles(current.get().roleArray());
+        }
         checked = current.orElse(null);
         if (current.isEmpty()) {
             logOut();
@@ -50,6 +53,7 @@ public final class Login {
 
     void logIn(AccountCache.Entry account, QualifiedName name) {
         entry = account;
+        checked = null;
         user = User.authenticated(name.name(), name.database());
         connection.setAuthenticated(true);
     }

@@ -1,5 +1,7 @@
 package io.ostraka.security.user;
 
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Connection;
 import io.ostraka.security.privilege.Privileges;
 import java.util.ArrayList;
@@ -36,6 +38,20 @@ public record Account(
                 QualifiedName.parseAll(user.getArray("inheritedRoles"), "role", name.database()),
                 Privileges.parse(user.getArray("inheritedPrivileges")),
                 restrictions);
+    }
+
+    /** Returns the value of {@code $$USER_ROLES}. */
+    public RawDocument roleArray() {
+        RawBuilder array = new RawBuilder();
+        for (int i = 0; i < roles.size(); i++) {
+            QualifiedName role = roles.get(i);
+            array.openDocument(Integer.toString(i))
+                    .put("_id", role.id())
+                    .put("role", role.name())
+                    .put("db", role.database())
+                    .close();
+        }
+        return array.build();
     }
 
     public boolean mayUse(Connection connection) {

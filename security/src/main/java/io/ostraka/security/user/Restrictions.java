@@ -21,6 +21,9 @@ public final class Restrictions {
     /** Returns the restrictions, or throws BadValue. */
     static BsonArray validate(List<BsonValue> restrictions) {
         for (BsonValue restriction : restrictions) {
+            if (restriction.asDocument().isEmpty()) {
+                throw ErrorCode.location(162, "An authentication restriction needs clientSource or serverAddress");
+            }
             restriction.asDocument().forEach((end, ranges) -> {
                 if (!end.equals("clientSource") && !end.equals("serverAddress")) {
                     throw ErrorCode.BAD_VALUE.because(

@@ -61,6 +61,11 @@ final class RoleCommands {
     private static Privileges privileges(Fields fields) {
         Privileges privileges =
                 Privileges.parse(fields.requiredValue("privileges").asArray());
+        if (fields.array("privileges").stream()
+                .anyMatch(
+                        privilege -> privilege.asDocument().getArray("actions").isEmpty())) {
+            throw ErrorCode.BAD_VALUE.because("The 'actions' of a privilege must not be empty");
+        }
         privileges.grants().forEach(grant -> {
             if (!BuiltinRoles.isAction(grant.action())) {
                 throw ErrorCode.BAD_VALUE.because("Unrecognized action: %s", grant.action());

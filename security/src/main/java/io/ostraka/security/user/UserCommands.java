@@ -16,6 +16,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record UserCommands(AuthParameters parameters, Ids ids) {
     private static final String EXTERNAL = "$external";
+    /** Even if every character is escaped, the name must fit in a SCRAM message. */
+    private static final int MAX_NAME_LENGTH = 1_024;
 
     void create(Fields fields, UserStore.Writer store) {
         QualifiedName name = QualifiedName.of(fields);
@@ -26,6 +28,9 @@ record UserCommands(AuthParameters parameters, Ids ids) {
             throw ErrorCode.BAD_VALUE.because(
                     "Cannot create user '%s': its certificate would authenticate as a cluster member. Use another O, OU or DC.",
                     name.name());
+        }
+        if (name.name().length() > MAX_NAME_LENGTH) {
+            throw ErrorCode.BAD_VALUE.because("A user name can have at most %d characters", MAX_NAME_LENGTH);
         }
         var _ = fields.requiredValue("roles");
         if (!name.database().equals(EXTERNAL) && !fields.has("pwd")) {

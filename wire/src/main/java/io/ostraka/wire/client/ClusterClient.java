@@ -12,6 +12,7 @@ import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.User;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.wire.auth.ClusterKey;
@@ -137,7 +138,8 @@ public final class ClusterClient implements AutoCloseable {
         operation.checkAlive();
         Deadline deadline = operation.deadline().atMost(parts.limits().answers().toMillis());
         Peer peer = peer(address);
-        RawDocument body = dressed(database, command, operation.deadline());
+        RawDocument body = dressed(
+                database, command, operation.deadline(), operation.client().user());
         Optional<ExclusiveConnection> exclusive = waitsInKernel() ? peer.takeExclusive() : Optional.empty();
         RawDocument reply = exclusive.isPresent()
                 ? alone(peer, exclusive.get(), body, sequences, deadline, operation)
@@ -232,13 +234,16 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /** Adds what every request between our processes carries. */
-    private RawDocument dressed(String database, RawDocument command, Deadline deadline) {
+    private RawDocument dressed(String database, RawDocument command, Deadline deadline, User user) {
         RawBuilder all = new RawBuilder(command.size() + 160)
                 .elements(command)
                 .put("$db", database)
                 .openDocument("$ostraka")
                 .put("v", ClusterProtocol.VERSION)
                 .close();
+        if (user.digest().isPresent()) {
+            all.putArray(User.ROLES_FIELD, user.roles());
+        }
         BsonTimestamp time = parts.time().clusterTime();
         if (time.getValue() != 0) {
             all.openDocument("$clusterTime").put("clusterTime", time).close();

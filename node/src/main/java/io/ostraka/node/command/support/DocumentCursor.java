@@ -10,6 +10,7 @@ import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.Work;
 import java.util.ArrayList;
 import java.util.List;
+import org.bson.BsonArray;
 
 /**
  * A cursor over a document stream. It keeps its snapshot, so it returns each document once despite concurrent writes.
@@ -22,6 +23,11 @@ public final class DocumentCursor implements OpenCursor {
 
         public Puller(Operation opener) {
             operation = opener;
+        }
+
+        @Override
+        public BsonArray userRoles() {
+            return operation.client().user().roleArray();
         }
 
         /** Attaches the stream to the next operation. */
