@@ -15,9 +15,11 @@ import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.command.dispatch.Dispatcher;
 import io.ostraka.command.dispatch.SlowOperations;
 import io.ostraka.command.dispatch.SnapshotReads;
+import io.ostraka.command.request.ClusterTimeRequests.RetainSnapshotRequest;
 import io.ostraka.command.sampling.QueryAnalyzer;
 import io.ostraka.command.session.SessionTerminator;
 import io.ostraka.command.session.Sessions;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
 import io.ostraka.core.placement.ShardId;
@@ -40,6 +42,7 @@ import io.ostraka.router.gather.OtherRouters;
 import io.ostraka.router.gather.ReadTimes;
 import io.ostraka.router.gather.RulesOfCluster;
 import io.ostraka.router.gather.ScatterGather;
+import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.gather.StaleRetry;
 import io.ostraka.router.remote.ConfigServers;
 import io.ostraka.router.remote.Shards;
@@ -198,10 +201,20 @@ public final class Router implements AutoCloseable {
         server.everySecond(analyzer::flush);
     }
 
+    /** Chooses a snapshot read's time. All reachable shards pin it, because the session's next read may need any. */
     private BsonTimestamp snapshotTime(Operation operation) {
         ReadTimes times = services.gather().times();
         times.checkReadConcern(operation);
-        return times.next();
+        BsonTimestamp chosen = times.next();
+        RawDocument pin = new RetainSnapshotRequest(chosen).toRaw();
+        var _ = services.gather()
+                .ask(
+                        "admin",
+                        services.shards().known(operation).stream()
+                                .map(shard -> ShardRequest.read(shard, pin))
+                                .toList(),
+                        operation);
+        return chosen;
     }
 
     private ClusterServices services(Parts parts, RouterTime time) {

@@ -89,7 +89,7 @@ public final class ParserTarget {
         }
         byte[] input = Arrays.copyOfRange(data, 1, data.length);
         String text = new String(input, StandardCharsets.UTF_8);
-        boolean unused = switch (Parser.values()[Math.floorMod(data[0], Parser.values().length)]) {
+        var _ = switch (Parser.values()[Math.floorMod(data[0], Parser.values().length)]) {
             case FRAME -> input.length >= FrameBounds.HEADER && acceptsFrame(input);
             case SCRAM -> acceptsScram(text);
             case BSON -> acceptsBson(input);

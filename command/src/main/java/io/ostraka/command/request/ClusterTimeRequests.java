@@ -15,6 +15,10 @@ public final class ClusterTimeRequests {
     public record RetainSnapshotRequest(BsonTimestamp time) {
         public static final String NAME = "_ostrakaKeep";
 
+        public RawDocument toRaw() {
+            return new RawBuilder().put(NAME, time).build();
+        }
+
         public static RetainSnapshotRequest parse(Fields fields) {
             return new RetainSnapshotRequest(fields.own().asTimestamp());
         }

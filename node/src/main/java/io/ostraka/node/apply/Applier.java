@@ -123,6 +123,10 @@ public final class Applier implements ReplicatedState {
         return current.position();
     }
 
+    public void expireHistory(long nowNanos) {
+        history.expire(nowNanos, oplogBytesWritten.get());
+    }
+
     public SnapshotHistory history() {
         return history;
     }

@@ -3,6 +3,7 @@ package io.ostraka.node.apply;
 import io.ostraka.storage.ReadView;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -10,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 
-/** Retains a storage snapshot of each applied batch for one minute, within a memory limit. Thread-safe. */
+/** Retains a storage snapshot of each applied batch for one minute, or less under heavy writes. Thread-safe. */
 @NullMarked
 public final class SnapshotHistory {
     private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -19,6 +20,11 @@ public final class SnapshotHistory {
 
     private static final int COLLECTION_BYTES = 200;
     private static final int PREPARED_BYTES = 64;
+
+    /** Compactions rewrite whatever a snapshot keeps alive, so a long history would slow bulk writes. */
+    private static final long MAX_WRITTEN_BYTES = 64 << 20;
+
+    private static final int MAX_PINS = 1_000;
 
     /** A reference-counted snapshot. */
     public static final class Snapshot {
@@ -49,7 +55,11 @@ public final class SnapshotHistory {
     }
 
     /** The newest cluster time at one call of {@link #expire}. */
-    private record Tick(long nanos, long time) {}
+    private record Tick(long nanos, long time, long writtenBytes) {}
+
+    private record Pin(Snapshot snapshot, long nanos) {}
+
+    private final LinkedHashMap<Long, Pin> pins = new LinkedHashMap<>();
 
     private final TreeMap<Long, Snapshot> snapshots = new TreeMap<>(Long::compareUnsigned);
     private final Deque<Tick> ticks = new ArrayDeque<>();
@@ -83,18 +93,38 @@ public final class SnapshotHistory {
      * still be applied at or before that time.
      */
     public synchronized Optional<Snapshot> acquire(long time) {
-        Optional<Snapshot> found =
-                Optional.ofNullable(snapshots.floorEntry(time)).map(Map.Entry::getValue);
+        Optional<Snapshot> found = Optional.ofNullable(snapshots.floorEntry(time))
+                .map(Map.Entry::getValue)
+                .or(() -> Optional.ofNullable(pins.get(time)).map(Pin::snapshot));
         found.ifPresent(snapshot -> snapshot.references.incrementAndGet());
         return found;
     }
 
-    /** Releases the snapshots that were already outdated at a call one window ago. */
-    public synchronized void expire(long nowNanos) {
-        if (!snapshots.isEmpty()) {
-            ticks.addLast(new Tick(nowNanos, snapshots.lastKey()));
+    /** Keeps the state at a time for a whole window, whatever is written. */
+    public synchronized void pin(long time, long nowNanos) {
+        if (!pins.containsKey(time)) {
+            acquire(time).ifPresent(snapshot -> pins.put(time, new Pin(snapshot, nowNanos)));
         }
-        while (!ticks.isEmpty() && nowNanos - ticks.getFirst().nanos() >= WINDOW_NANOS) {
+        if (pins.size() > MAX_PINS) {
+            unpinOldest();
+        }
+    }
+
+    private void unpinOldest() {
+        pins.pollFirstEntry().getValue().snapshot().release();
+    }
+
+    /** Releases the snapshots that were outdated at a call one window, or too many written bytes, ago. */
+    synchronized void expire(long nowNanos, long writtenBytes) {
+        while (!pins.isEmpty() && nowNanos - pins.firstEntry().getValue().nanos() >= WINDOW_NANOS) {
+            unpinOldest();
+        }
+        if (!snapshots.isEmpty()) {
+            ticks.addLast(new Tick(nowNanos, snapshots.lastKey(), writtenBytes));
+        }
+        while (!ticks.isEmpty()
+                && (nowNanos - ticks.getFirst().nanos() >= WINDOW_NANOS
+                        || writtenBytes - ticks.getFirst().writtenBytes() > MAX_WRITTEN_BYTES)) {
             long time = ticks.removeFirst().time();
             while (Long.compareUnsigned(snapshots.firstKey(), time) < 0) {
                 removeOldest();
@@ -111,6 +141,9 @@ public final class SnapshotHistory {
 
     synchronized void clear() {
         ticks.clear();
+        while (!pins.isEmpty()) {
+            unpinOldest();
+        }
         while (!snapshots.isEmpty()) {
             removeOldest();
         }

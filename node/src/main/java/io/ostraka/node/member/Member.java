@@ -256,7 +256,7 @@ public final class Member implements AutoCloseable {
     public void runMaintenance() {
         long now = settings.clock().nanos();
         transactions().expire(now);
-        applier.history().expire(now);
+        applier.expireHistory(now);
         int unused = engine.releaseIdleIterators();
         folder.raiseFormat(formatVersion());
     }

@@ -71,7 +71,7 @@ public final class PreparedLocks {
     public void decided(Held held) {
         bySession.remove(held.lsid, held);
         held.locks.close();
-        boolean unused = held.decided.complete(null);
+        var _ = held.decided.complete(null);
     }
 
     /** Locks a session, after waiting without the lock for the decision on its earlier prepared transaction. */

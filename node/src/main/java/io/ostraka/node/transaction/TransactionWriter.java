@@ -141,7 +141,7 @@ public final class TransactionWriter {
         Optional<CollectionEntry> found = found(namespace);
         if (found.isEmpty()) {
             parts.guard().checkImplicitCreate(operation, namespace);
-            boolean unused = create(namespace, CollectionWriter.Definition.PLAIN);
+            var _ = create(namespace, CollectionWriter.Definition.PLAIN);
             return transaction.view().catalog().get(namespace);
         }
         CollectionEntry collection = found.get();
@@ -176,7 +176,7 @@ public final class TransactionWriter {
     private void share(CollectionEntry collection) {
         if (!transaction.isLocked(collection.namespace())) {
             transaction.locks().collectionLate(collection.namespace(), false, operation);
-            boolean unused = transaction.markLocked(collection.namespace());
+            var _ = transaction.markLocked(collection.namespace());
         }
         Optional<CollectionEntry> now = parts.views().catalog().byIdent(collection.ident());
         if (now.isEmpty() || !isSame(now.get(), collection)) {

@@ -33,11 +33,11 @@ class SnapshotHistoryTest {
     @Test
     void anOutdatedSnapshotExpiresAfterAMinuteAndClosesWithItsLastReader() {
         SnapshotHistory history = history(1 << 20, 2);
-        history.expire(0);
-        history.expire(59_000_000_000L);
+        history.expire(0, 0);
+        history.expire(59_000_000_000L, 0);
         SnapshotHistory.Snapshot reader = history.acquire(19).orElseThrow();
         assertThat(reader.state().time()).isEqualTo(10);
-        history.expire(60_000_000_000L);
+        history.expire(60_000_000_000L, 0);
         assertThat(history.acquire(19)).isEmpty();
         assertThat(engine.openViews()).isEqualTo(2);
         reader.release();
@@ -51,6 +51,19 @@ class SnapshotHistoryTest {
         assertThat(engine.openViews()).isEqualTo(history.size()).isBetween(2, 20);
         assertThat(history.acquire(500)).isEmpty();
         assertThat(history.acquire(995).orElseThrow().state().time()).isEqualTo(990);
+    }
+
+    @Test
+    void heavyWritesEvictAllButPinnedTimes() {
+        SnapshotHistory history = history(1 << 20, 5);
+        history.pin(25, 0);
+        history.expire(0, 0);
+        history.expire(1, 100 << 20);
+        assertThat(history.acquire(35)).isEmpty();
+        history.acquire(25).orElseThrow().release();
+        history.expire(60_000_000_000L, 100 << 20);
+        assertThat(history.acquire(25)).isEmpty();
+        assertThat(engine.openViews()).isOne();
     }
 
     private SnapshotHistory history(long maxBytes, int count) {

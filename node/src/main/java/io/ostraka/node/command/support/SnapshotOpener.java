@@ -300,6 +300,9 @@ public final class SnapshotOpener {
             var _ = closeTime(time.getValue(), operation);
         } else {
             reach(time, "readConcern atClusterTime", operation);
+            if (RouterTimestamp.SNAPSHOT.of(operation).isEmpty()) {
+                views.history().pin(time.getValue(), parts.writes().clock().nanos());
+            }
         }
         return retained(time.getValue());
     }
