@@ -8,7 +8,7 @@ rm -rf "$out" && mkdir -p "$out/main" "$out/test"
 
 "${OSTRAKA_MAVEN:-mvn}" -q -B -Dquick -f config/lint/pom.xml dependency:build-classpath -Dmdep.outputFile="$PWD/$out/tools"
 tools=$(cat "$out/tools")
-classpath=$(printf '%s:' */target/classes */target/test-classes)$(cat acceptance/target/classpath)
+classpath=$(printf '%s:' */target/classes */target/test-classes)$(cat acceptance/target/classpath):$(tr : '\n' < "$out/tools" | grep jqwik-api)
 jvm=$(sed 's/^/-J/' .mvn/jvm.config)
 
 check() {

@@ -9,5 +9,7 @@
     <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></dependency>
     <dependency><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>0.14.4</version></dependency>
     <dependency><groupId>de.thetaphi</groupId><artifactId>forbiddenapis</artifactId><version>3.11</version></dependency>
+    <!-- The property tests of core and query compile against this; the acceptance class path lacks it. -->
+    <dependency><groupId>net.jqwik</groupId><artifactId>jqwik-api</artifactId><version>${jqwik.version}</version></dependency>
   </dependencies>
 </project>

@@ -3,7 +3,7 @@ package io.ostraka.acceptance.moves;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.MongoCommandException;
-import com.mongodb.MongoWriteException;
+import com.mongodb.ReadConcern;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
@@ -187,20 +187,17 @@ class ReshardTest {
             }
         }
 
-        /** Once it is the shard key a router refuses to change it to what another shard owns; then nothing has changed. */
+        /** Once this field is the shard key, the update can move the document to another shard. */
         private void changeNewKey(MongoCollection<Document> things, int id, int to) {
-            try {
-                long modified = things.updateOne(
-                                Filters.and(Filters.eq("_id", id), Filters.eq("k", id)),
-                                Updates.combine(Updates.inc("n", 1), Updates.set("other", to)))
-                        .getModifiedCount();
-                assertThat(modified)
-                        .as("change of the new key of %d, seed %d", id, seed)
-                        .isEqualTo(1);
-                increments.addAndGet(modified);
-            } catch (MongoWriteException e) {
-                assertThat(e.getCode()).as("seed %d", seed).isEqualTo(283);
-            }
+
+            long modified = things.updateOne(
+                            Filters.and(Filters.eq("_id", id), Filters.eq("k", id)),
+                            Updates.combine(Updates.inc("n", 1), Updates.set("other", to)))
+                    .getModifiedCount();
+            assertThat(modified)
+                    .as("change of the new key of %d, seed %d", id, seed)
+                    .isEqualTo(1);
+            increments.addAndGet(modified);
         }
 
         void check(MongoCollection<Document> things) {
@@ -239,7 +236,8 @@ class ReshardTest {
                     if (writing.isDone()) {
                         writing.join(); // it has failed, and says why
                     }
-                    assertThat(things.countDocuments(Filters.eq("stable", true)))
+                    // The writer moves documents between shards, which only a snapshot counts exactly.
+                    assertThat(things.withReadConcern(ReadConcern.SNAPSHOT).countDocuments(Filters.eq("stable", true)))
                             .isEqualTo(STABLE);
                 }
             } finally {
