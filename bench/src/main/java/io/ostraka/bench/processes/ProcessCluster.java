@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.LoggerFactory;
 
 /** A config server, shards and a router of Ostraka or MongoDB, each in its own process on loopback. */
 @NullMarked
@@ -28,6 +29,8 @@ public final class ProcessCluster implements AutoCloseable {
     /** Uses a directory with {@code mongod} and {@code mongos}, an {@code ostraka} launcher, or else this build. */
     public ProcessCluster(Optional<Path> installation) throws IOException {
         this.installation = installation;
+        // The driver logs every command by default, which would dominate the measurements.
+        ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("ROOT")).setLevel(ch.qos.logback.classic.Level.OFF);
     }
 
     /** Starts the processes and returns a client of the router. */
