@@ -42,6 +42,7 @@ public final class Applier implements ReplicatedState {
     private final HybridClock clock;
     private final Map<Integer, Totals> totals = new HashMap<>();
     private final Progress progress;
+    private RedoLog redo;
     private final SnapshotHistory history =
             new SnapshotHistory(Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 64));
     private volatile AppliedState current;
@@ -63,6 +64,7 @@ public final class Applier implements ReplicatedState {
         this.clock = clock;
         this.current = current;
         this.next = current;
+        redo = RedoLog.load(engine);
         progress = new Progress(current.time());
         history.add(engine.read(), current);
         clock.applied(new BsonTimestamp(current.time()));
@@ -155,6 +157,10 @@ public final class Applier implements ReplicatedState {
                 state = apply(touched, state, entry, reading, visibleAt);
             }
             touched.write(state);
+            redo.append(batch, current.time(), state.time(), entries);
+            // Any message that depends on this batch must carry its time, or a restore could keep an effect without its
+            // cause.
+            clock.heard(new BsonTimestamp(state.time()), true);
             next = state;
             long sequence = engine.write(batch);
             boolean catalogChanged = state.catalog() != current.catalog();
@@ -195,6 +201,8 @@ public final class Applier implements ReplicatedState {
             } else if (change instanceof Change.OfCatalog(var inner)) {
                 touched.catalog(catalog, inner);
                 catalog = catalog.with(inner);
+            } else if (change instanceof Change.RedoLease lease) {
+                redo.update(lease, time);
             } else if (change instanceof Change.PutStamped put) {
                 byte[] bytes = put.at(visibleAt);
                 touched.prepared.onStamped(catalog, put, RawDocument.of(bytes));
@@ -216,6 +224,14 @@ public final class Applier implements ReplicatedState {
 
     private static RawDocument document(Change put) {
         return ((Change.PutRecord) put).document();
+    }
+
+    /** Deletes the redo log and ignores leases until the store is reopened. For a store that is being restored. */
+    public void disableRedoLog() {
+        try (Batch batch = engine.batch()) {
+            redo.disable(batch);
+            var _ = engine.write(batch);
+        }
     }
 
     /** Counts the writes of others. */
@@ -262,6 +278,7 @@ public final class Applier implements ReplicatedState {
         AppliedState restored = stored(engine)
                 .orElseThrow(() -> new IllegalStateException("the state received from the primary holds no position"));
         totals.clear();
+        redo = RedoLog.load(engine);
         history.add(engine.read(), restored);
         next = restored;
         current = restored;
@@ -299,7 +316,7 @@ public final class Applier implements ReplicatedState {
                             MetaRows.oplogFromKey(),
                             ByteBuffer.allocate(Long.BYTES).putLong(time).array());
                 }
-                case Change.OfCatalog _, Change.Row _, Change.PutStamped _ ->
+                case Change.OfCatalog _, Change.Row _, Change.PutStamped _, Change.RedoLease _ ->
                     throw new IllegalStateException("handled by the caller");
             }
         }

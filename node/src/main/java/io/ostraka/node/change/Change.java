@@ -7,6 +7,7 @@ import io.ostraka.node.catalog.CatalogChange;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
+import java.util.UUID;
 
 /** One evaluated effect. */
 public sealed interface Change {
@@ -66,4 +67,13 @@ public sealed interface Change {
 
     /** Forgets rows of the oplog below a cluster time. */
     record TruncateOplog(long time) implements Change {}
+
+    /**
+     * Opens, renews or releases a backup's lease on the redo log. Requires data format 2.
+     *
+     * @param from the first offset that the backup still needs, or -1 to open the lease
+     * @param seconds how long the lease lasts; 0 releases it
+     * @param maxBytes how much log the lease may retain before it is revoked
+     */
+    record RedoLease(UUID id, long from, long seconds, long maxBytes) implements Change {}
 }

@@ -7,6 +7,7 @@ import io.ostraka.node.catalog.CatalogChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /** Proposals as bytes; see the package page. */
 public final class ProposalCodec {
@@ -20,6 +21,7 @@ public final class ProposalCodec {
     private static final byte ROW = 7;
     private static final byte TRUNCATE = 8;
     private static final byte PUT_STAMPED = 9;
+    private static final byte REDO_LEASE = 10;
 
     private ProposalCodec() {}
 
@@ -44,7 +46,11 @@ public final class ProposalCodec {
                     row.header().size() + row.before().map(RawDocument::size).orElse(0) + 16;
                 case Change.PutEntry put -> put.key().bytes().length + 48;
                 case Change.DeleteEntry delete -> delete.key().bytes().length + 48;
-                case Change.DeleteRecord _, Change.Count _, Change.OfCatalog _, Change.TruncateOplog _ -> 64;
+                case Change.DeleteRecord _,
+                        Change.Count _,
+                        Change.OfCatalog _,
+                        Change.TruncateOplog _,
+                        Change.RedoLease _ -> 64;
             };
         }
         return size;
@@ -97,6 +103,14 @@ public final class ProposalCodec {
                 sink.document(header);
                 sink.number(after + 1);
                 sink.optional(before);
+            }
+            case Change.RedoLease lease -> {
+                sink.raw(REDO_LEASE);
+                sink.eight(lease.id().getMostSignificantBits());
+                sink.eight(lease.id().getLeastSignificantBits());
+                sink.eight(lease.from());
+                sink.eight(lease.seconds());
+                sink.eight(lease.maxBytes());
             }
             case Change.TruncateOplog(var time) -> {
                 sink.raw(TRUNCATE);
@@ -152,6 +166,9 @@ public final class ProposalCodec {
                 Optional<RawDocument> before = source.optional();
                 yield new Change.Row(header, after, before);
             }
+            case REDO_LEASE ->
+                new Change.RedoLease(
+                        new UUID(source.eight(), source.eight()), source.eight(), source.eight(), source.eight());
             case TRUNCATE -> new Change.TruncateOplog(source.eight());
             default -> throw new IllegalArgumentException("a proposal has an unknown change of tag " + tag);
         };

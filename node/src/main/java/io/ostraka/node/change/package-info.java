@@ -31,6 +31,7 @@
  * <tr><td>7 oplog row</td><td>header document; 0, or 1 + the place of the put record that holds the document after; 0, or 1 and the document before</td></tr>
  * <tr><td>8 truncate oplog</td><td>8 bytes big-endian: rows with lower times go</td></tr>
  * <tr><td>9 put stamped record</td><td>as 1; the document's last field is a timestamp that becomes the proposal's cluster time</td></tr>
+ * <tr><td>10 redo lease</td><td>big-endian: id (16), first needed offset (8), seconds (8), maximum bytes (8); data format 2</td></tr>
  * </table>
  *
  * <p>An oplog row in the store: version 2, the term, then header document; 0, or 1 and the document after; 0, or 1 and the document

@@ -24,6 +24,7 @@ import io.ostraka.node.command.index.DropIndexesCommand;
 import io.ostraka.node.command.index.IndexStats;
 import io.ostraka.node.command.index.ListIndexesCommand;
 import io.ostraka.node.command.index.ReIndexCommand;
+import io.ostraka.node.command.maintenance.BackupCommands;
 import io.ostraka.node.command.maintenance.ClusterSettingsCommands;
 import io.ostraka.node.command.maintenance.CompactCommand;
 import io.ostraka.node.command.maintenance.DbHashCommand;
@@ -141,6 +142,9 @@ public final class NodeCommands {
                         member.parts().terms(),
                         member.settings().clock())
                 .all());
+        new BackupCommands(member.parts(), member.set(), member.backups())
+                .all()
+                .forEach(each -> all.add(StateGate.of(each, member.set(), member.views())));
         StoredConcerns concerns = member.concerns();
         all.add(AdminSpecs.GET_DEFAULT_RW_CONCERN
                 .withParser(fields -> fields.bool("inMemory", false))

@@ -13,6 +13,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.Applier;
 import io.ostraka.node.apply.RowCounters;
+import io.ostraka.node.backup.BackupCheckpoints;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.collection.TemporaryCollectionCleaner;
 import io.ostraka.node.crud.Editor;
@@ -89,6 +90,7 @@ public final class Member implements AutoCloseable {
     private volatile LongSupplier oplogNeededFrom = () -> -1; // the greatest of all times, unsigned
     private final SpillFolder spilled;
     private final SpillSpace spill;
+    private final BackupCheckpoints backups;
     private final Object localLock = new Object();
     private final StoredConcerns concerns;
     private final StoredRules rules;
@@ -105,6 +107,8 @@ public final class Member implements AutoCloseable {
         this.clock = clock;
         spilled = SpillFolder.open(folder.path(), SpillFolder.BYTES_MAX);
         spill = new FolderSpill(spilled);
+        backups = new BackupCheckpoints(
+                folder.path().resolve("ostraka.checkpoints"), engine, settings.clock(), settings.ids());
         applier = Applier.open(engine, clock, folder.stamp().memberId());
         views = new Views(engine, applier);
 
@@ -257,6 +261,7 @@ public final class Member implements AutoCloseable {
         long now = settings.clock().nanos();
         transactions().expire(now);
         applier.expireHistory(now);
+        backups.expire();
         int unused = engine.releaseIdleIterators();
         folder.raiseFormat(formatVersion());
     }
@@ -264,6 +269,10 @@ public final class Member implements AutoCloseable {
     /** How full the disk of its data is. */
     public DataFolder.Disk disk() {
         return folder.disk();
+    }
+
+    public BackupCheckpoints backups() {
+        return backups;
     }
 
     public Stamp stamp() {

@@ -308,6 +308,10 @@ public final class ChangeList {
         add(new Change.Count(Change.OPLOG, new DocumentSum(-proposals, -size, 0), DocumentSum.NONE));
     }
 
+    public void lease(Change.RedoLease lease) {
+        changes.add(lease);
+    }
+
     private void row(OplogRow.Header header) {
         changes.add(new Change.Row(header.toRaw(), -1, Optional.empty()));
         bytes += 256;

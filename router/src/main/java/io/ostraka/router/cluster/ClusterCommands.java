@@ -65,6 +65,7 @@ public final class ClusterCommands {
                 new ForwardedCommand(services, ShardingSpecs.UPDATE_ZONE_KEY_RANGE, Target.CHUNKS, true)));
         all.addAll(new RouterCommands(services, client, process, concerns, settings).all());
         all.addAll(new OnAllPrimaries(services).all());
+        all.addAll(new BackupOnCluster(services).all());
         return List.copyOf(all);
     }
 }

@@ -14,6 +14,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.index.IndexWriter;
+import io.ostraka.node.prepared.PreparedRows;
 import io.ostraka.node.transaction.Transactions;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
@@ -441,6 +442,10 @@ public final class PlacementCommands {
                                     .shown(view)
                                     .getNumber("currentPrepared")
                                     .longValue()))
+                    .append(
+                            "commitDecisions",
+                            new BsonInt64(StoredRows.all(view, PreparedRows.COORDINATORS)
+                                    .size()))
                     .append("reshardings", new BsonInt64(reshardings));
         }
     }

@@ -181,6 +181,8 @@ public final class ShardDrainer {
             remaining
                     .append(CLEANING, cleaned.get("pending"))
                     .append("preparedTransactions", cleaned.get("preparedTransactions"))
+                    // Prepared participants depend on these. A shard of an older release coordinates nothing.
+                    .append("commitDecisions", cleaned.get("commitDecisions", new BsonInt64(0)))
                     .append("reshardings", cleaned.get("reshardings"));
         }
         return left;

@@ -1,0 +1,32 @@
+package io.ostraka.command.spec;
+
+import static io.ostraka.command.dispatch.CommandRequirements.Kind.READ;
+import static io.ostraka.command.dispatch.CommandRequirements.Kind.WRITE;
+import static io.ostraka.command.dispatch.CommandRequirements.admin;
+
+import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.command.dispatch.Fields;
+import org.jspecify.annotations.NullMarked;
+
+/** Declarations of the commands behind {@code ostraka backup}. On a router, all but the first take a {@code shard}. */
+@NullMarked
+public final class BackupSpecs {
+    private static final String ACTION = "readBackupFile";
+
+    /** {@code {backupTopology: 1} → {shards} | {clusterMember}}. */
+    public static final CommandSpec<Fields> TOPOLOGY = CommandSpec.of("backupTopology", admin(ACTION, READ));
+
+    /** {@code {backupLease: id, from?, seconds, maxBytes} → {replicaSet, identity, from, end}}. Zero seconds releases. */
+    public static final CommandSpec<Fields> LEASE = CommandSpec.of("backupLease", admin(ACTION, WRITE));
+
+    /** {@code {backupCheckpoint: id, release?} → {time, files: [{name, id, size}]}}. */
+    public static final CommandSpec<Fields> CHECKPOINT = CommandSpec.of("backupCheckpoint", admin(ACTION, WRITE));
+
+    /** {@code {backupReadFile: id, file, offset} → {crc, data}}. */
+    public static final CommandSpec<Fields> READ_FILE = CommandSpec.of("backupReadFile", admin(ACTION, READ));
+
+    /** {@code {backupReadLog: id, offset, end} → {crc, data}}. */
+    public static final CommandSpec<Fields> READ_LOG = CommandSpec.of("backupReadLog", admin(ACTION, READ));
+
+    private BackupSpecs() {}
+}

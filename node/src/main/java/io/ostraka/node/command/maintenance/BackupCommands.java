@@ -1,0 +1,176 @@
+package io.ostraka.node.command.maintenance;
+
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.BackupSpecs;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.node.apply.RedoLog;
+import io.ostraka.node.backup.BackupCheckpoints;
+import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.change.Change;
+import io.ostraka.node.placement.PlacementGuard;
+import io.ostraka.node.set.ReplicaSet;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.WriteParts;
+import io.ostraka.storage.Stamp;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.CRC32C;
+import org.bson.BsonArray;
+import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** A member's implementation of {@link BackupSpecs}. CursorNotFound means that the lease has ended. */
+@NullMarked
+public final class BackupCommands {
+    private static final long MAX_LEASE_SECONDS = TimeUnit.DAYS.toSeconds(1);
+
+    private record CheckpointRequest(UUID lease, boolean release) {}
+
+    private record FileRequest(UUID lease, UUID file, long offset) {}
+
+    private record LogRequest(UUID lease, long offset, long end) {}
+
+    private final WriteParts parts;
+    private final ReplicaSet set;
+    private final BackupCheckpoints checkpoints;
+
+    public BackupCommands(WriteParts parts, ReplicaSet set, BackupCheckpoints checkpoints) {
+        this.parts = parts;
+        this.set = set;
+        this.checkpoints = checkpoints;
+    }
+
+    public List<Command<?>> all() {
+        return List.of(
+                BackupSpecs.TOPOLOGY
+                        .withParser(_ -> 1)
+                        .handle((_, _) -> new BsonDocument(
+                                "clusterMember",
+                                BsonBoolean.valueOf(!parts.guard().equals(PlacementGuard.OPEN)))),
+                BackupSpecs.LEASE
+                        .withParser(fields -> new Change.RedoLease(
+                                uuid(fields.own()),
+                                fields.countLong("from").orElse(-1),
+                                count(fields, "seconds"),
+                                count(fields, "maxBytes")))
+                        .handle(this::lease),
+                BackupSpecs.CHECKPOINT
+                        .withParser(fields -> new CheckpointRequest(uuid(fields.own()), fields.bool("release", false)))
+                        .handle((request, _) -> checkpoint(request)),
+                BackupSpecs.READ_FILE
+                        .withParser(fields -> new FileRequest(
+                                uuid(fields.own()), uuid(fields.requiredValue("file")), count(fields, "offset")))
+                        .handleRaw((request, _) ->
+                                data(checkpoints.read(request.lease(), request.file(), request.offset()))),
+                BackupSpecs.READ_LOG
+                        .withParser(fields ->
+                                new LogRequest(uuid(fields.own()), count(fields, "offset"), count(fields, "end")))
+                        .handleRaw((request, _) -> readLog(request)));
+    }
+
+    private static UUID uuid(BsonValue value) {
+        if (value instanceof BsonBinary binary && binary.getType() == 4 && binary.getData().length == 16) {
+            return binary.asUuid();
+        }
+        throw ErrorCode.TYPE_MISMATCH.because("The ID of a backup or checkpoint file must be a UUID");
+    }
+
+    private static long count(Fields fields, String name) {
+        return fields.countLong(name)
+                .orElseThrow(() -> ErrorCode.BAD_VALUE.because("The field '%s' is required", name));
+    }
+
+    private BsonDocument lease(Change.RedoLease request, Operation operation) {
+        if (request.seconds() > MAX_LEASE_SECONDS) {
+            throw ErrorCode.BAD_VALUE.because("A backup lease lasts at most %d seconds", MAX_LEASE_SECONDS);
+        }
+        if (set.format().current() == Stamp.FIRST_FORMAT) {
+            throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
+                    "Online backup needs data format 2. Finish the upgrade with setFeatureCompatibilityVersion, then retry.");
+        }
+        ChangeList changes = parts.changes();
+        changes.lease(request);
+        parts.proposer().propose(parts.terms().current().locks().begin(), changes, operation);
+        if (request.seconds() == 0) {
+            checkpoints.release(request.id());
+            return new BsonDocument();
+        }
+        checkpoints.keepAlive(request.id());
+        try (View view = parts.views().open()) {
+            RedoLog log = RedoLog.load(view.store());
+            if (request.from() < 0 && log.retainedFrom(request.id()).isEmpty()) {
+                throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
+                        "Replica set %s already has %d backup leases. Retry when one has ended.",
+                        set.name(), RedoLog.MAX_LEASES);
+            }
+            return new BsonDocument("replicaSet", new BsonString(set.name()))
+                    .append(
+                            "identity",
+                            new BsonBinary(
+                                    view.catalog().get(Catalog.SET_CONFIG).uuid()))
+                    .append("from", new BsonInt64(requireLease(view, request.id())))
+                    .append("end", new BsonInt64(log.end()));
+        }
+    }
+
+    private long requireLease(View view, UUID lease) {
+        return RedoLog.load(view.store())
+                .retainedFrom(lease)
+                .orElseThrow(() -> ErrorCode.CURSOR_NOT_FOUND.because(
+                        "The backup's lease on replica set %s has expired or exceeded its size limit", set.name()));
+    }
+
+    private BsonDocument checkpoint(CheckpointRequest request) {
+        if (request.release()) {
+            checkpoints.release(request.lease());
+            return new BsonDocument();
+        }
+        try (View view = parts.views().open()) {
+            var _ = requireLease(view, request.lease());
+        }
+        BsonArray files = new BsonArray();
+        for (BackupCheckpoints.Entry file : checkpoints.create(request.lease())) {
+            files.add(new BsonDocument(
+                            "name", new BsonString(String.valueOf(file.path().getFileName())))
+                    .append("id", new BsonBinary(file.id()))
+                    .append("size", new BsonInt64(file.size())));
+        }
+        // The checkpoint contains nothing later than a snapshot that is taken after it.
+        try (View view = parts.views().open()) {
+            return new BsonDocument("time", new BsonTimestamp(view.time())).append("files", files);
+        }
+    }
+
+    private RawDocument readLog(LogRequest request) {
+        try (View view = parts.views().open()) {
+            var _ = requireLease(view, request.lease());
+            byte[] data = RedoLog.read(view.store(), request.offset(), request.end());
+            if (data.length == 0) {
+                throw ErrorCode.CURSOR_NOT_FOUND.because(
+                        "The redo log of replica set %s has nothing at offset %d", set.name(), request.offset());
+            }
+            return data(data);
+        }
+    }
+
+    private static RawDocument data(byte[] data) {
+        CRC32C crc = new CRC32C();
+        crc.update(data);
+        return new RawBuilder(data.length + 32)
+                .put("crc", crc.getValue())
+                .put("data", new BsonBinary(data))
+                .buildShortLived();
+    }
+}

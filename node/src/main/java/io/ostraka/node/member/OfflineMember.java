@@ -1,0 +1,146 @@
+package io.ostraka.node.member;
+
+import io.ostraka.command.transaction.CommitRequests;
+import io.ostraka.command.transaction.TransactionId;
+import io.ostraka.core.check.Check;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Ids;
+import io.ostraka.node.apply.Applier;
+import io.ostraka.node.apply.RedoRecord;
+import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.change.Proposal;
+import io.ostraka.node.change.ProposalCodec;
+import io.ostraka.node.placement.PlacementGuard;
+import io.ostraka.node.transaction.CommitDecisions;
+import io.ostraka.node.transaction.Transactions;
+import io.ostraka.node.view.StoredFormat;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.node.write.Indexer;
+import io.ostraka.node.write.Proposer;
+import io.ostraka.node.write.Terms;
+import io.ostraka.node.write.Validators;
+import io.ostraka.node.write.WriteParts;
+import io.ostraka.query.run.QueryLimits;
+import io.ostraka.query.run.RunContext;
+import io.ostraka.replication.LocalGroup;
+import io.ostraka.replication.ReplicationLimits;
+import io.ostraka.storage.DataFolder;
+import io.ostraka.storage.DiskReserve;
+import io.ostraka.storage.Engine;
+import io.ostraka.storage.StorageResources;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.bson.BsonTimestamp;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** A member's store during a restore. It has no network and runs no background tasks. Not thread-safe. */
+@NullMarked
+public final class OfflineMember implements AutoCloseable {
+    private final DataFolder folder;
+    private final Engine engine;
+    private final HybridClock clock = new HybridClock(Clock.SYSTEM);
+    private final Operation operation = Operation.ofProcess("restore", "admin", Deadline.never(Clock.SYSTEM));
+    private final Applier applier;
+    private final Views views;
+    private @Nullable LocalGroup group;
+    private @Nullable WriteParts parts;
+
+    /** Opens the store in a directory that the caller keeps locked. */
+    public OfflineMember(DataFolder folder, StorageResources resources) {
+        this.folder = folder;
+        engine = folder.openStore(resources, false);
+        try {
+            engine.setJournal(Engine.Journal.ELSEWHERE);
+            applier = Applier.open(engine, clock, folder.stamp().memberId());
+            applier.disableRedoLog();
+        } catch (RuntimeException e) {
+            engine.close();
+            throw e;
+        }
+        views = new Views(engine, applier);
+    }
+
+    public Views views() {
+        return views;
+    }
+
+    /** Applies an archived batch unless the store already contains it. */
+    public void replay(RedoRecord record) {
+        if (Long.compareUnsigned(record.time(), views.time()) > 0) {
+            Check.that(group == null && record.previous() == views.time(), "the redo log continues the store");
+            applier.apply(record.entries());
+            applier.history().discardPast();
+            Check.that(record.time() == views.time(), "a replayed batch gets its original time");
+        }
+    }
+
+    /** Forgets the original members and identity, so that this member starts as a new replica set of one. */
+    public void resetReplicaSet() {
+        int format = StoredFormat.read(views);
+        write(Catalog.SET_CONFIG, write -> write.drop(Catalog.SET_CONFIG));
+        write(Catalog.SET_CONFIG, write -> write.put(Catalog.SET_CONFIG, StoredFormat.document(format)));
+        folder.raiseFormat(format);
+    }
+
+    public void write(Namespace namespace, Consumer<AtomicWrite.Evaluation> body) {
+        var _ = new AtomicWrite(parts()).run(List.of(namespace), List.of(), operation, write -> {
+            body.accept(write);
+            return true;
+        });
+    }
+
+    /** Returns the commits that this shard coordinated and that a participant may not have applied. */
+    public List<CommitDecisions.Decision> decisions() {
+        return new Transactions().ends(parts()).decisions().all();
+    }
+
+    /** Commits a prepared transaction, or aborts it if there is no commit time. */
+    public void decide(TransactionId id, Optional<BsonTimestamp> commitTime) {
+        new Transactions().ends(parts()).applyDecision(new CommitRequests.DecisionRequest(id, commitTime), operation);
+    }
+
+    /** The first call starts a new term, after which nothing can be replayed. */
+    private WriteParts parts() {
+        if (parts == null) {
+            Ids ids = Ids.system();
+            RunContext context = new RunContext(
+                    Clock.SYSTEM.wallMillis(), clock.reading(), () -> {}, ids::random, QueryLimits.DEFAULT);
+            group = LocalGroup.open(
+                    "restore",
+                    applier,
+                    ProposalCodec.encode(Proposal.noOp(clock.reading().getValue())),
+                    ReplicationLimits.DEFAULT);
+            parts = new WriteParts(
+                    views,
+                    new Terms(group, views),
+                    new Proposer(group, clock, new DiskReserve(folder::freeBytes, 0, Clock.SYSTEM)),
+                    new Indexer(context),
+                    Validators.in(() -> context),
+                    PlacementGuard.OPEN,
+                    (_, _) -> {},
+                    Clock.SYSTEM,
+                    ids,
+                    false,
+                    false);
+        }
+        return parts;
+    }
+
+    /** Throws unless all changes are on disk. */
+    @Override
+    public void close() {
+        try (engine) {
+            if (group != null) {
+                group.close();
+            }
+            engine.flush();
+        }
+    }
+}
