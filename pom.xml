@@ -29,6 +29,7 @@
     <module>router</module>
     <module>server</module>
     <module>lab</module>
+    <module>junit</module>
     <module>acceptance</module>
   </modules>
 
@@ -238,6 +239,36 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- ./ostraka package -->
+      <id>distribution</id>
+      <modules><module>packaging</module></modules>
+    </profile>
+    <profile>
+      <!-- ./ostraka install: attaches sources and Javadoc. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions><execution><goals><goal>jar-no-fork</goal></goals></execution></executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <doclint>none</doclint>
+              <quiet>true</quiet>
+              <use>false</use>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+            </configuration>
+            <executions><execution><goals><goal>jar</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- ./ostraka bench: measurements; nothing the program needs. -->
       <id>bench</id>

@@ -48,6 +48,7 @@ import io.ostraka.router.remote.ConfigServers;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.router.remote.Threads;
 import io.ostraka.router.routing.RoutingCache;
+import io.ostraka.router.target.BroadcastMonitor;
 import io.ostraka.router.transaction.RoutedTransactions;
 import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.client.ClientLimits;
@@ -312,6 +313,10 @@ public final class Router implements AutoCloseable {
     /** The placement cache, for tests and tools. */
     public RoutingCache cache() {
         return services.cache();
+    }
+
+    public BroadcastMonitor broadcasts() {
+        return services.gather().broadcasts();
     }
 
     /** The shards known here. */

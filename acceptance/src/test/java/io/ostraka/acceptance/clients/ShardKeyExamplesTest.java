@@ -22,7 +22,7 @@ class ShardKeyExamplesTest {
         Clients.assumePresent();
         String script;
         try (Stream<Path> files = Files.list(Path.of("../examples").toRealPath())) {
-            script = files.filter(file -> !file.endsWith("compare.js"))
+            script = files.filter(file -> file.toString().endsWith(".js") && !file.endsWith("compare.js"))
                     .sorted()
                     .map(file -> "load('" + file + "');\n")
                     .collect(Collectors.joining());

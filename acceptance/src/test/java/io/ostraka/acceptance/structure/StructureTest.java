@@ -64,7 +64,7 @@ class StructureTest {
                         only("com.github.luben..", "io.ostraka.wire.."),
                         only("ch.qos.logback..", "io.ostraka.server.log.."),
                         only("picocli..", "io.ostraka.server.cli..", "io.ostraka.lab.cli.."),
-                        only("com.mongodb..", "io.ostraka.lab.."),
+                        only("com.mongodb..", "io.ostraka.junit..", "io.ostraka.lab.."),
                         only("io.ostraka.lab.recipe..", "io.ostraka.lab.recipe..", "io.ostraka.lab.cli.."),
                         only("org.snakeyaml..", "io.ostraka.server.options.."),
                         only("io.ostraka.server.cli..", "io.ostraka.server.cli.."))

@@ -19,6 +19,7 @@ import io.ostraka.lab.verify.Verification;
 import io.ostraka.lab.verify.Verifier;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.log.ServerLog;
+import io.ostraka.server.options.Spelling;
 import io.ostraka.server.process.Carriers;
 import io.ostraka.sharding.config.services.ShardingSettings;
 import java.io.IOException;
@@ -153,7 +154,10 @@ public final class LabCommand {
             command.execute(out, progress);
             return 0;
         } catch (CommandLine.ParameterException e) {
-            progress.println("ostraka lab: " + e.getMessage() + "\nRun 'ostraka lab --help' for the options.");
+            String hint = Spelling.suggestOption(
+                    arguments, parser.getCommandSpec().optionsMap().keySet());
+            progress.println("ostraka lab: " + e.getMessage() + (hint.isEmpty() ? "" : "." + hint)
+                    + "\nRun 'ostraka lab --help' for the options.");
             return BAD_OPTION;
         } catch (LabException | CommandException e) {
             progress.println("ostraka lab: " + e.getMessage());

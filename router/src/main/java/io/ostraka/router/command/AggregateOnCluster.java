@@ -30,7 +30,6 @@ import io.ostraka.router.gather.StreamCursor;
 import io.ostraka.router.gather.TargetCounters;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Target;
-import io.ostraka.router.target.Targeter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -289,7 +288,9 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
 
     private Half open(String database, Sent sent, Pipeline pipeline, Routing routing, Operation operation) {
         Collation collation = collation(routing, sent, pipeline, operation);
-        Target target = Targeter.of(routing, pipeline.pushdown().filter(), sent.collation());
+        Target target = services.gather()
+                .broadcasts()
+                .target(routing, pipeline.pushdown().filter(), sent.collation(), operation);
         if (target.shards().size() <= 1 && !pipeline.readsOthers()) {
             OpenOnShards.Opened opened =
                     opener.open(database, target.shards(), shard -> sent.whole(routing, shard), false, operation);

@@ -16,7 +16,6 @@ import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Target;
-import io.ostraka.router.target.Targeter;
 import java.util.List;
 import java.util.Set;
 import org.bson.BsonInt32;
@@ -75,7 +74,7 @@ final class CountOnCluster extends DeclaredCommand<CountRequest> {
     }
 
     private long count(CountRequest request, Filter filter, Routing routing, Operation operation) {
-        Target target = Targeter.of(routing, filter, request.collation());
+        Target target = services.gather().broadcasts().target(routing, filter, request.collation(), operation);
         boolean several = target.shards().size() > 1;
         List<ShardRequest> requests = target.shards().stream()
                 .map(shard -> ShardRequest.read(

@@ -16,7 +16,6 @@ import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.router.target.Targeter;
 import java.util.List;
 
 /** {@code distinct} on a cluster: the union of the shards' values, each once, in the order of values. */
@@ -67,10 +66,13 @@ final class DistinctOnCluster extends DeclaredCommand<DistinctRequest> {
     }
 
     private RawDocument values(DistinctRequest request, Filter filter, Routing routing, Operation operation) {
-        List<ShardRequest> requests = Targeter.of(routing, filter, request.collation()).shards().stream()
-                .map(shard -> ShardRequest.read(
-                        shard, routing.addVersions(Forward.of(operation), shard).build()))
-                .toList();
+        List<ShardRequest> requests =
+                services.gather().broadcasts().target(routing, filter, request.collation(), operation).shards().stream()
+                        .map(shard -> ShardRequest.read(
+                                shard,
+                                routing.addVersions(Forward.of(operation), shard)
+                                        .build()))
+                        .toList();
         List<RawDocument> replies = services.gather().replies(request.database(), requests, operation);
         try (DistinctValues union = new DistinctValues(
                 FieldPath.of(request.key()),

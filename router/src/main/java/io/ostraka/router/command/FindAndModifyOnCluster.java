@@ -76,7 +76,7 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
         if (routing.isNowhere()) {
             return Optional.of(nothing(request));
         }
-        Optional<ShardId> owner = owner(request, filter, routing);
+        Optional<ShardId> owner = owner(request, filter, routing, operation);
         if (owner.isPresent()) {
             return send(toShard(Forward.of(operation), routing, owner.get(), operation), routing, operation);
         }
@@ -104,7 +104,7 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
     }
 
     /** The one shard that can do it all. */
-    private static Optional<ShardId> owner(FindAndModifyRequest request, Filter filter, Routing routing) {
+    private Optional<ShardId> owner(FindAndModifyRequest request, Filter filter, Routing routing, Operation operation) {
         if (routing.table().isEmpty()) {
             return Optional.of(routing.primary());
         }
@@ -112,7 +112,7 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
         if (owner.isPresent() && routing.collation(request.collation()).isSimple()) {
             return owner;
         }
-        Target target = Targeter.of(routing, filter, request.collation());
+        Target target = services.gather().broadcasts().target(routing, filter, request.collation(), operation);
         return target.isSingle() && !request.upsert() ? Optional.of(target.single()) : Optional.empty();
     }
 

@@ -27,7 +27,6 @@ import io.ostraka.router.gather.OpenOnShards;
 import io.ostraka.router.gather.TargetCounters;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Target;
-import io.ostraka.router.target.Targeter;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -99,7 +98,7 @@ final class FindOnCluster extends DeclaredCommand<FindRequest> {
     }
 
     private Found open(FindRequest request, Filter filter, Routing routing, BatchReply batch, Operation operation) {
-        Target target = Targeter.of(routing, filter, request.collation());
+        Target target = services.gather().broadcasts().target(routing, filter, request.collation(), operation);
         boolean several = target.shards().size() > 1;
 
         OpenOnShards.Opened opened = opener.open(

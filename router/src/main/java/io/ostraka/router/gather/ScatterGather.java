@@ -6,6 +6,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.router.remote.Threads;
+import io.ostraka.router.target.BroadcastMonitor;
 import io.ostraka.router.transaction.RoutedTransaction;
 import io.ostraka.router.transaction.RoutedTransactions;
 import io.ostraka.wire.replicaset.HedgedReads;
@@ -22,6 +23,7 @@ public final class ScatterGather {
     private final ReadTimes times;
     private final HedgedReads hedging = new HedgedReads();
     private final TargetCounters targets = new TargetCounters();
+    private final BroadcastMonitor broadcasts = new BroadcastMonitor();
 
     public ScatterGather(Shards shards, Threads threads, RoutedTransactions transactions, ReadTimes times) {
         this.transactions = transactions;
@@ -45,6 +47,10 @@ public final class ScatterGather {
     /** To how many shards commands went. */
     public TargetCounters targets() {
         return targets;
+    }
+
+    public BroadcastMonitor broadcasts() {
+        return broadcasts;
     }
 
     /** The answers in the order of the requests; errors are answers too. */

@@ -8,9 +8,14 @@ import java.util.Set;
  * Where an operation goes.
  *
  * @param shards in order of their names; empty only where the collection's database does not exist
- * @param whyBroadcast if the filter says nothing that leaves out a shard: what it lacks, for explain
+ * @param whyUntargeted why the shard key cannot target the query, even if one shard owns every chunk
  */
-public record Target(Set<ShardId> shards, Optional<String> whyBroadcast) {
+public record Target(Set<ShardId> shards, Optional<String> whyUntargeted) {
+    /** Returns why the query goes to every shard, if there are several. */
+    public Optional<String> whyBroadcast() {
+        return isSingle() ? Optional.empty() : whyUntargeted;
+    }
+
     public boolean isSingle() {
         return shards.size() == 1;
     }

@@ -129,7 +129,7 @@ public final class Targeter {
     }
 
     private static Target everywhere(RoutingTable table, String why) {
-        return new Target(table.shards(), table.shards().size() == 1 ? Optional.empty() : Optional.of(why));
+        return new Target(table.shards(), Optional.of(why));
     }
 
     private static String lack(ShardKey key, Filter filter) {

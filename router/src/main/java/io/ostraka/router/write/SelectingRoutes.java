@@ -14,6 +14,7 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.routing.Routing;
+import io.ostraka.router.target.BroadcastMonitor;
 import io.ostraka.router.target.Target;
 import io.ostraka.router.target.Targeter;
 import java.util.Optional;
@@ -33,11 +34,13 @@ final class SelectingRoutes {
     }
 
     private final Picker picker;
+    private final BroadcastMonitor broadcasts;
     private final Variables variables;
     private final Operation operation;
 
     SelectingRoutes(ClusterServices services, Optional<RawDocument> let, Operation operation) {
         this.picker = new Picker(services);
+        this.broadcasts = services.gather().broadcasts();
         this.variables = Variables.of(let, services.context(operation));
         this.operation = operation;
     }
@@ -56,7 +59,7 @@ final class SelectingRoutes {
         if (owner.isPresent() && routing.collation(statement.collation()).isSimple()) {
             return new Route.One(owner.get(), statement.raw());
         }
-        Target target = Targeter.of(routing, filter, statement.collation());
+        Target target = broadcasts.target(routing, filter, statement.collation(), operation);
         Optional<ShardId> fresh = upsert.isPresent() && statement.multi()
                 ? Optional.of(upsert.get().get().owner(table))
                 : Optional.empty();

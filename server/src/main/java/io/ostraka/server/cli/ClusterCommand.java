@@ -4,6 +4,7 @@ import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import io.ostraka.server.log.ServerLog;
 import io.ostraka.server.options.OptionError;
+import io.ostraka.server.options.Spelling;
 import io.ostraka.server.process.Version;
 import io.ostraka.wire.common.ProcessHooks;
 import java.nio.file.Path;
@@ -83,7 +84,10 @@ final class ClusterCommand {
                             : Stream.of(argument))
                     .toArray(String[]::new));
         } catch (CommandLine.ParameterException e) {
-            throw new OptionError(e.getMessage() + ". ostraka cluster --help lists the options.");
+            throw new OptionError(e.getMessage() + "."
+                    + Spelling.suggestOption(
+                            arguments, line.getCommandSpec().optionsMap().keySet())
+                    + " ostraka cluster --help lists the options.");
         }
         if (command.help) {
             line.usage(console.out());

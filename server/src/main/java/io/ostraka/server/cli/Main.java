@@ -3,6 +3,7 @@ package io.ostraka.server.cli;
 import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.replication.raft.RaftFailure;
 import io.ostraka.server.options.OptionError;
+import io.ostraka.server.options.Spelling;
 import io.ostraka.server.process.Carriers;
 import io.ostraka.server.process.StartRefused;
 import io.ostraka.server.process.Version;
@@ -24,6 +25,8 @@ public final class Main {
               test      Run the tests (from a source tree)
               build     Build the server (from a source tree)
               bench     Run benchmarks (from a source tree)
+              package   Write the release archives to dist/ (from a source tree)
+              install   Install the Maven artifacts locally (from a source tree)
               version   Print the version
 
             ostraka COMMAND --help lists a command's options.
@@ -55,6 +58,8 @@ public final class Main {
         return switch (command) {
             case "cluster" -> ClusterCommand.run(console, arguments);
             case "train" -> Training.run(console); // for the launcher
+            case "lab" -> runTool("io.ostraka.lab.cli.LabCommand", arguments);
+            case "junit-server" -> ControlCommand.run(console);
             case "mongod", "mongos" -> new ServerCommand(console, command).run(arguments);
             case "version", "--version" -> {
                 console.out().println(version("ostraka"));
@@ -64,8 +69,30 @@ public final class Main {
                 console.out().print(HELP);
                 yield ExitCode.CLEAN;
             }
-            default -> throw new OptionError("'" + command + "' is not a command; run 'ostraka help' for a list.");
+            default ->
+                throw new OptionError("'" + command + "' is not a command; run 'ostraka help' for a list."
+                        + Spelling.suggest(command, commands()));
         };
+    }
+
+    /** Runs a tool that depends on this module. The release archives have all tools on one class path. */
+    private static ExitCode runTool(String mainClass, List<String> arguments) {
+        try {
+            Class.forName(mainClass).getMethod("main", String[].class).invoke(null, (Object)
+                    arguments.toArray(String[]::new));
+            return ExitCode.CLEAN;
+        } catch (ClassNotFoundException e) {
+            throw new OptionError(mainClass + " is not on the class path. Use the ostraka launcher.");
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(mainClass + " failed", e);
+        }
+    }
+
+    private static List<String> commands() {
+        return HELP.lines()
+                .filter(line -> line.startsWith("  "))
+                .map(line -> line.strip().split(" ", 2)[0])
+                .toList();
     }
 
     static String version(String program) {

@@ -62,6 +62,10 @@ final class ServerCommand {
                 console.out().println(Main.version(program));
                 return ExitCode.CLEAN;
             }
+            case OUTPUT_CONFIG -> {
+                console.out().print(parsed.output());
+                return ExitCode.CLEAN;
+            }
             case SHUTDOWN -> {
                 RunningServer.stop(parsed.settings().orElseThrow().dbpath(), console.out());
                 return ExitCode.CLEAN;

@@ -1,9 +1,9 @@
 package io.ostraka.server.embedded;
 
-import io.ostraka.core.check.Check;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -45,7 +45,9 @@ public record ClusterSettings(
      */
     public record Authentication(Optional<String> rootPassword) {
         public Authentication {
-            Check.that(rootPassword.filter(String::isEmpty).isEmpty(), "the root password must not be empty");
+            if (rootPassword.filter(String::isEmpty).isPresent()) {
+                throw new IllegalArgumentException("The root password must not be empty.");
+            }
         }
 
         /** Omits the password. */
@@ -77,11 +79,28 @@ public record ClusterSettings(
             100);
 
     public ClusterSettings {
-        Check.that(shards >= 1 && shards <= MAX_SHARDS, "a cluster has 1 to " + MAX_SHARDS + " shards");
-        Check.that(members >= 1 && members <= MAX_MEMBERS, "a replica set must have 1 to " + MAX_MEMBERS + " members");
-        Check.that(routers >= 1, "a cluster has a router");
-        Check.that(port >= 0 && port <= 65_535, "a port is 0 to 65535");
-        bindIps = List.copyOf(bindIps);
+        checkRange("shards", shards, 1, MAX_SHARDS);
+        checkRange("members", members, 1, MAX_MEMBERS);
+        checkRange("routers", routers, 1, Integer.MAX_VALUE);
+        checkRange("port", port, 0, 65_535);
+        chunkMegabytes.ifPresent(size -> checkRange("chunkMegabytes", size, 1, 1_024));
+        checkRange("memoryBytes", memoryBytes, 1, Long.MAX_VALUE);
+        checkDuration("balancerIdle", balancerIdle);
+        checkDuration("orphanDelay", orphanDelay);
+        bindIps = List.copyOf(Objects.requireNonNull(bindIps, "bindIps"));
+    }
+
+    private static void checkRange(String name, long value, long min, long max) {
+        if (value < min || value > max) {
+            String range = max >= Integer.MAX_VALUE ? "at least " + min : "from " + min + " to " + max;
+            throw new IllegalArgumentException(name + " must be " + range + ", not " + value + ".");
+        }
+    }
+
+    private static void checkDuration(String name, Duration value) {
+        if (Objects.requireNonNull(value, name).isNegative()) {
+            throw new IllegalArgumentException(name + " must not be negative, but is " + value + ".");
+        }
     }
 
     /** Creates settings without access control. */
@@ -126,6 +145,8 @@ public record ClusterSettings(
         private boolean inMemory;
         private Duration balancerIdle;
         private Duration orphanDelay;
+        private long memoryBytes;
+        private int slowMillis;
         private Optional<Authentication> authentication = Optional.empty();
     }
 
@@ -141,6 +162,8 @@ public record ClusterSettings(
         copy.inMemory = inMemory;
         copy.balancerIdle = balancerIdle;
         copy.orphanDelay = orphanDelay;
+        copy.memoryBytes = memoryBytes;
+        copy.slowMillis = slowMillis;
         copy.authentication = authentication;
         change.accept(copy);
         return new ClusterSettings(
@@ -154,11 +177,12 @@ public record ClusterSettings(
                 copy.inMemory,
                 copy.balancerIdle,
                 copy.orphanDelay,
-                memoryBytes,
-                slowMillis,
+                copy.memoryBytes,
+                copy.slowMillis,
                 copy.authentication);
     }
 
+    /** Sets the number of shards, 1 to 100. */
     public ClusterSettings withShards(int number) {
         return with(copy -> copy.shards = number);
     }
@@ -168,6 +192,7 @@ public record ClusterSettings(
         return with(copy -> copy.members = number);
     }
 
+    /** Sets the number of routers. */
     public ClusterSettings withRouters(int number) {
         return with(copy -> copy.routers = number);
     }
@@ -177,28 +202,44 @@ public record ClusterSettings(
         return with(copy -> copy.chunkMegabytes = Optional.of(megabytes));
     }
 
+    /** Sets the port of the first router, or 0 for free ports. */
     public ClusterSettings withPort(int number) {
         return with(copy -> copy.port = number);
     }
 
+    /** Sets a data directory that is kept on close. */
     public ClusterSettings withFolder(Path path) {
-        return with(copy -> copy.folder = Optional.of(path));
+        return with(copy -> copy.folder = Optional.of(Objects.requireNonNull(path, "path")));
     }
 
+    /** Sets the addresses to listen on. */
     public ClusterSettings withBindIps(List<String> addresses) {
         return with(copy -> copy.bindIps = addresses);
     }
 
+    /** Sets whether internal traffic bypasses sockets. Data is always on disk. */
     public ClusterSettings withInMemory(boolean is) {
         return with(copy -> copy.inMemory = is);
     }
 
+    /** Sets the pause between idle balancer rounds. */
     public ClusterSettings withBalancerIdle(Duration pause) {
         return with(copy -> copy.balancerIdle = pause);
     }
 
+    /** Sets the delay before orphaned documents are deleted. */
     public ClusterSettings withOrphanDelay(Duration delay) {
         return with(copy -> copy.orphanDelay = delay);
+    }
+
+    /** Sets the off-heap memory that the storage engines share. */
+    public ClusterSettings withMemoryBytes(long bytes) {
+        return with(copy -> copy.memoryBytes = bytes);
+    }
+
+    /** Sets the duration above which an operation is logged as slow. */
+    public ClusterSettings withSlowMillis(int millis) {
+        return with(copy -> copy.slowMillis = millis);
     }
 
     /**

@@ -23,7 +23,7 @@ import io.ostraka.wire.common.RecentLog;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import io.ostraka.wire.transport.FrameBounds;
 import io.ostraka.wire.transport.InMemoryNetwork;
-import io.ostraka.wire.transport.Network;
+import io.ostraka.wire.transport.PartitionedNetwork;
 import io.ostraka.wire.transport.Sockets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,12 +31,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Predicate;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -64,7 +66,8 @@ public final class EmbeddedCluster implements AutoCloseable {
     private final Clock clock = Clock.SYSTEM;
     private final Ids ids = Ids.system();
     private final StorageResources resources;
-    private final Optional<Network> network;
+    private final Optional<PartitionedNetwork> network;
+    private final ClusterFaults faults;
     private final ClusterKey key;
     private final EmbeddedSecurity security;
     private final RecentLog log;
@@ -76,7 +79,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     private boolean closed;
 
     private EmbeddedCluster(ClusterSettings settings, RecentLog log, ProcessHooks hooks) {
-        this.settings = settings;
+        this.settings = Objects.requireNonNull(settings, "settings");
         this.log = log;
         this.hooks = hooks;
         folder = settings.folder().isPresent()
@@ -85,8 +88,9 @@ public final class EmbeddedCluster implements AutoCloseable {
         key = ClusterKey.of(folder.key());
         security = new EmbeddedSecurity(settings.authentication(), folder.path());
         network = settings.inMemory()
-                ? Optional.of(new InMemoryNetwork(new Sockets(FrameBounds.DEFAULT, clock)))
+                ? Optional.of(new PartitionedNetwork(new InMemoryNetwork(new Sockets(FrameBounds.DEFAULT, clock))))
                 : Optional.empty();
+        faults = new ClusterFaults(network, clock, this::reopen);
         StorageLimits standard = StorageLimits.DEFAULT;
         resources = StorageResources.open(new StorageLimits(
                 settings.memoryBytes(),
@@ -123,7 +127,7 @@ public final class EmbeddedCluster implements AutoCloseable {
         });
     }
 
-    /** The same, for a program that owns the log and the process. */
+    /** Starts a cluster for the command line, which owns the log and the process. */
     public static EmbeddedCluster start(ClusterSettings settings, RecentLog log, ProcessHooks hooks) {
         EmbeddedCluster cluster = new EmbeddedCluster(settings, log, hooks);
         try {
@@ -174,6 +178,8 @@ public final class EmbeddedCluster implements AutoCloseable {
             }
             await(joining);
         }
+        faults.add(config);
+        shards.forEach(faults::add);
         settings.chunkMegabytes().ifPresent(this::setChunkSize);
         writeOnce();
         security.setUpRoot(
@@ -208,7 +214,7 @@ public final class EmbeddedCluster implements AutoCloseable {
                 settings.bindIps(),
                 port,
                 key,
-                network,
+                network.map(PartitionedNetwork::newEndpoint),
                 ProcessSettings.Limits.ofConnections(65_536),
                 SlowSettings.over(settings.slowMillis()),
                 log,
@@ -262,6 +268,12 @@ public final class EmbeddedCluster implements AutoCloseable {
                                 Balancer.Limits.DEFAULT.indexLooks())));
         processes.add(process);
         return process;
+    }
+
+    private MemberProcess reopen(MemberProcess stopped) {
+        MemberProcess restarted = MemberProcess.start(process(stopped.port()), stopped.settings());
+        processes.set(processes.indexOf(stopped), restarted);
+        return restarted;
     }
 
     /** Tells the cluster of a shard, or where a shard it knows is now. */
@@ -325,7 +337,7 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /** One router alone. */
     public String connectionString(int router) {
-        return security.uriPrefix() + routers.get(router).address() + "/";
+        return security.uriPrefix() + element(routers, router, "router").address() + "/";
     }
 
     /** The address of a shard's first member, for looking at what it holds. */
@@ -335,7 +347,9 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /** The address of one member of a shard, primary or not. */
     public String shardConnectionString(int shard, int member) {
-        return security.uriPrefix() + shards.get(shard).members().get(member).address() + "/?directConnection=true";
+        return security.uriPrefix()
+                + element(element(shards, shard, "shard").members(), member, "member")
+                        .address() + "/?directConnection=true";
     }
 
     /** The address of the first config server. */
@@ -360,7 +374,27 @@ public final class EmbeddedCluster implements AutoCloseable {
         return failures;
     }
 
-    /** Where the data lies. */
+    /** Returns the controls that stop, restart and partition this cluster's members. */
+    public ClusterFaults faults() {
+        return faults;
+    }
+
+    /** Starts recording broadcast queries, on all routers, in the databases whose names the predicate accepts. */
+    public BroadcastRecording recordBroadcasts(Predicate<String> databases) {
+        return new BroadcastRecording(
+                routers.stream().map(process -> process.router().broadcasts()).toList(),
+                Objects.requireNonNull(databases, "databases"));
+    }
+
+    private static <T> T element(List<T> list, int index, String name) {
+        if (index < 0 || index >= list.size()) {
+            throw new IndexOutOfBoundsException(
+                    name + " must be from 0 to " + (list.size() - 1) + ", not " + index + ".");
+        }
+        return list.get(index);
+    }
+
+    /** Returns the data directory. */
     public Path folder() {
         return folder.path();
     }
@@ -372,6 +406,7 @@ public final class EmbeddedCluster implements AutoCloseable {
             return;
         }
         closed = true;
+        faults.close();
         routers.forEach(RouterProcess::close);
         try (ExecutorService threads = Executors.newThreadPerTaskExecutor(
                 Thread.ofPlatform().name("ostraka-stop-", 0).factory())) {

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.bson.BsonDocument;
@@ -25,10 +26,11 @@ final class EmbeddedSet {
     private final List<MemberProcess> members;
     private final Clock clock;
     private final long millis;
+    private final Map<UUID, String> addresses = new HashMap<>();
 
     private EmbeddedSet(String name, List<MemberProcess> members, Clock clock, long millis) {
         this.name = name;
-        this.members = List.copyOf(members);
+        this.members = new CopyOnWriteArrayList<>(members);
         this.clock = clock;
         this.millis = millis;
     }
@@ -45,7 +47,6 @@ final class EmbeddedSet {
     }
 
     private void begin() {
-        Map<UUID, String> addresses = new HashMap<>();
         members.forEach(member -> addresses.put(member.member().stamp().memberId(), member.address()));
         members.forEach(member -> member.member().set().moved(addresses));
         ReplicaSet first = members.getFirst().member().set();
@@ -107,6 +108,16 @@ final class EmbeddedSet {
         } catch (java.util.concurrent.ExecutionException impossible) {
             throw new IllegalStateException(impossible);
         }
+    }
+
+    String name() {
+        return name;
+    }
+
+    /** Replaces a stopped member with its restarted process. */
+    void replace(int index, MemberProcess restarted) {
+        members.set(index, restarted);
+        restarted.member().set().moved(addresses);
     }
 
     List<MemberProcess> members() {

@@ -85,35 +85,7 @@ public final class OptionTable {
 
     /** The known name nearest to a mistyped one, if one is near. */
     Optional<String> nearest(String name, boolean keys) {
-        String best = null;
-        int least = Math.max(2, name.length() / 3);
-        for (String known : keys ? byKey.keySet() : byFlag.keySet()) {
-            int distance = distance(name.toLowerCase(Locale.ROOT), known.toLowerCase(Locale.ROOT));
-            if (distance < least || distance == least && best == null) {
-                least = distance;
-                best = known;
-            }
-        }
-        return Optional.ofNullable(best);
-    }
-
-    /** Levenshtein's distance. */
-    private static int distance(String a, String b) {
-        int[] row = new int[b.length() + 1];
-        for (int j = 0; j <= b.length(); j++) {
-            row[j] = j;
-        }
-        for (int i = 1; i <= a.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= b.length(); j++) {
-                int above = row[j];
-                int change = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                row[j] = Math.min(change, Math.min(row[j], row[j - 1]) + 1);
-                diagonal = above;
-            }
-        }
-        return row[b.length()];
+        return Spelling.nearest(name, keys ? byKey.keySet() : byFlag.keySet());
     }
 
     /** The table as Markdown rows, for {@code docs/operations/options.md}. */

@@ -80,11 +80,16 @@ public record ServerSettings(
         NOTHING,
         HELP,
         VERSION,
+        OUTPUT_CONFIG,
         SHUTDOWN
     }
 
     /** Settings, or what else was asked for. */
-    public record Parsed(Only only, Optional<ServerSettings> settings) {}
+    public record Parsed(Only only, Optional<ServerSettings> settings, String output) {
+        Parsed(Only only, Optional<ServerSettings> settings) {
+            this(only, settings, "");
+        }
+    }
 
     /**
      * Reads and checks a command line, and the file it names.
@@ -101,6 +106,10 @@ public record ServerSettings(
             return new Parsed(Only.VERSION, Optional.empty());
         }
         given.value("config").ifPresent(file -> given.addMissing(SettingsFile.read(table, Path.of(file))));
+        if (given.has("outputConfig")) {
+            return new Parsed(
+                    Only.OUTPUT_CONFIG, Optional.empty(), ConfigPrinter.print(table, given, of(table, given)));
+        }
         return new Parsed(given.has("shutdown") ? Only.SHUTDOWN : Only.NOTHING, Optional.of(of(table, given)));
     }
 

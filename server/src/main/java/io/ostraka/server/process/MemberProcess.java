@@ -309,6 +309,14 @@ public final class MemberProcess implements AutoCloseable {
         member.set().handOver().leave();
     }
 
+    public Settings settings() {
+        return settings;
+    }
+
+    public synchronized boolean isClosed() {
+        return closed;
+    }
+
     /** Stops: no new requests, then the background work, then the store. */
     @Override
     public synchronized void close() {

@@ -1,0 +1,19 @@
+#!/bin/sh
+# Creates the member key, a certificate authority and the servers' certificate in a directory, once.
+set -eu
+cd "$1"
+if [ -e ca.pem ]; then exit 0; fi
+
+umask 077
+openssl rand -base64 756 > cluster.key
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 825 -subj '/CN=Ostraka CA' \
+  -keyout ca.key -out ca.new -addext keyUsage=critical,keyCertSign
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 825 -subj '/O=Ostraka/CN=server' \
+  -CA ca.new -CAkey ca.key -keyout server.key -out server.pem \
+  -addext basicConstraints=CA:FALSE -addext extendedKeyUsage=serverAuth,clientAuth \
+  -addext subjectAltName=DNS:config,DNS:shard0,DNS:shard1,DNS:router,DNS:localhost,IP:127.0.0.1
+cat server.key >> server.pem
+rm ca.key server.key
+chown 10001 cluster.key server.pem
+chmod 644 ca.new
+mv ca.new ca.pem

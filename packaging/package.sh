@@ -1,0 +1,85 @@
+#!/usr/bin/env bash
+# Assembles the archives in dist/ from what Maven collected in packaging/target. Run by `./ostraka package`.
+set -euo pipefail
+umask 022
+cd "$(dirname "$0")/.."
+root=$PWD
+target=$root/packaging/target
+jdk=$JAVA_HOME/bin
+stage=$target/stage
+
+copy_program() {
+  mkdir -p "$stage/lib" "$stage/examples"
+  cp -R packaging/bin packaging/conf packaging/systemd docs ./*.md LICENSE NOTICE "$stage"
+  cp examples/*.js "$stage/examples"
+  cp "$target"/dependency/*.jar "$stage/lib"
+  cp "$target/bom.json" "$stage/sbom.cdx.json"
+  # Copies, because Windows does not unpack links. The launchers choose the command by their own name.
+  for program in mongod mongos; do
+    cp "$stage/bin/ostraka" "$stage/bin/$program"
+    cp "$stage/bin/ostraka.cmd" "$stage/bin/$program.cmd"
+  done
+  # A manifest fixes the class path's order, on which the startup cache depends.
+  (cd "$stage/lib" && printf 'Class-Path: \n' && printf '  %s\n' *.jar) > "$target/manifest"
+  "$jdk/jar" --create --file "$stage/lib/ostraka.jar" --manifest "$target/manifest"
+}
+
+copy_licenses() {
+  local jar directory id text
+  for jar in "$target"/dependency/*.jar; do
+    directory=$stage/licenses/$(basename "$jar" .jar)
+    if "$jdk/jar" tf "$jar" | grep -iE '(^|/)(LICEN[CS]E|NOTICE)(\.txt|\.md)?$|/licenses?/.*[^/]$' > "$target/notices"; then
+      mkdir -p "$directory"
+      (cd "$directory" && "$jdk/jar" xf "$jar" "@$target/notices")
+    fi
+  done
+  cp "$target/generated-sources/license/THIRD-PARTY.txt" "$stage/licenses"
+  # Many jars carry no licence file. The SBOM has the standard text of each licence.
+  awk -F'"' '$2 == "id" { id = $4 } $2 == "content" && length($4) > 256 && !seen[id]++ { print id, $4 }' "$target/bom.json" |
+    while read -r id text; do base64 --decode <<< "$text" > "$stage/licenses/$id.txt"; done
+}
+
+add_runtime() {
+  local modules java_version
+  modules=$("$jdk/jdeps" --ignore-missing-deps --multi-release 25 --print-module-deps "$target"/dependency/ostraka-*.jar)
+  # The added modules serve the libraries, reflective calls and diagnostics.
+  "$jdk/jlink" --output "$stage/runtime" --no-header-files --no-man-pages --strip-java-debug-attributes \
+    --add-modules "$modules,java.logging,java.naming,java.sql,java.security.sasl,jdk.management,jdk.unsupported,jdk.net,jdk.naming.dns,jdk.jcmd,jdk.jfr"
+  java_version=$(sed -n 's/^JAVA_VERSION=//p' "$stage/runtime/release")
+  sed -i '/^  "components" *: \[/a\    {"type": "platform", "name": "OpenJDK", "version": '"$java_version"', "licenses": [{"expression": "GPL-2.0-only WITH Classpath-exception-2.0"}]},' \
+    "$stage/sbom.cdx.json"
+}
+
+# The training run is also a test of the runtime. Machine code is left out of the cache: it is specific to the CPU.
+add_startup_cache() {
+  "$stage/runtime/bin/java" "@$stage/conf/jvm-required.options" "@$stage/conf/jvm.options" \
+    -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching -XX:AOTCacheOutput="$stage/lib/ostraka.aot" \
+    -cp "$stage/lib/ostraka.jar" io.ostraka.server.cli.Main train < /dev/null > "$target/training.log" 2>&1 ||
+    { cat "$target/training.log" >&2; return 1; }
+}
+
+archive() {
+  chmod -R a+rX,go-w "$stage"
+  mv "$stage" "$target/$1"
+  tar --owner=0 --group=0 -C "$target" -czf "$target/$1.tar.gz" "$1"
+  mv "$target/$1" "$stage"
+  mv "$target/$1.tar.gz" dist/
+  echo "$root/dist/$1.tar.gz"
+}
+
+rm -rf "$stage"
+mkdir -p dist
+echo 'ostraka: writing the archives' >&2
+copy_program
+copy_licenses
+version=$(OSTRAKA_JAVA_HOME=$JAVA_HOME "$stage/bin/ostraka" version | awk '{ print $3 }')
+archive "ostraka-$version-portable"
+
+if [ "$(uname -s)" = Linux ]; then
+  rm "$stage"/bin/*.cmd
+  add_runtime
+  add_startup_cache
+  archive "ostraka-$version-linux-$(uname -m)"
+else
+  echo 'ostraka: the archive with a Java runtime can be built only on Linux' >&2
+fi

@@ -1,0 +1,45 @@
+package io.ostraka.router.target;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.query.filter.Filter;
+import io.ostraka.query.filter.FilterPrinter;
+import io.ostraka.router.routing.Routing;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** Reports the queries that the shard key cannot target. Does no work without a listener. Thread-safe. */
+@NullMarked
+public final class BroadcastMonitor {
+    /** Runs on the request's thread, before the query is sent. A retried query is reported again. */
+    public interface Listener {
+        void onBroadcast(Namespace namespace, String command, BsonDocument filter, String reason);
+    }
+
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+
+    public void add(Listener listener) {
+        listeners.add(listener);
+    }
+
+    public void remove(Listener listener) {
+        listeners.remove(listener);
+    }
+
+    /** Targets a query that is about to run, as opposed to one that is only explained. */
+    public Target target(Routing routing, Filter filter, Optional<RawDocument> collation, Operation operation) {
+        Target target = Targeter.of(routing, filter, collation);
+        if (!listeners.isEmpty() && routing.isSharded()) {
+            target.whyUntargeted().ifPresent(reason -> {
+                BsonDocument printed = FilterPrinter.print(filter);
+                listeners.forEach(
+                        listener -> listener.onBroadcast(routing.namespace(), operation.command(), printed, reason));
+            });
+        }
+        return target;
+    }
+}
