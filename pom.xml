@@ -27,6 +27,8 @@
     <module>node</module>
     <module>sharding</module>
     <module>router</module>
+    <module>lab-core</module>
+    <module>console</module>
     <module>server</module>
     <module>lab</module>
     <module>junit</module>
@@ -88,6 +90,8 @@
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-router</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-lab</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-lab-core</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.mongodb</groupId><artifactId>bson</artifactId><version>${bson.version}</version></dependency>
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>1.0.0</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>

@@ -12,6 +12,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-server</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-console</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-lab</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.mongodb</groupId><artifactId>mongodb-driver-sync</artifactId><version>${driver.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-junit</artifactId><version>${project.version}</version><scope>test</scope></dependency>

@@ -13,6 +13,8 @@
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-router</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-security</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-sharding</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-lab-core</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-console</artifactId><optional>true</optional></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version><optional>true</optional></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version><optional>true</optional></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml.version}</version><optional>true</optional></dependency>

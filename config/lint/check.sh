@@ -12,9 +12,9 @@ classpath=$(printf '%s:' */target/classes */target/test-classes)$(cat acceptance
 jvm=$(sed 's/^/-J/' .mvn/jvm.config)
 
 check() {
-  for compiled in */target/test-classes; do
-    sources=${compiled%%/*}/src/$1
-    if [ -d "$sources" ] && [ "${compiled%%/*}" != ecosystem ]; then find "$sources" -name '*.java' ! -name package-info.java; fi
+  for pom in */pom.xml; do
+    sources=${pom%%/*}/src/$1
+    if [ -d "$sources" ] && [[ ${pom%%/*} != ecosystem && ${pom%%/*} != bench ]]; then find "$sources" -name '*.java' ! -name package-info.java; fi
   done | awk -F/ 'NR == FNR { legacy[$0 ".java"]; next } !(($1 "/" $NF) in legacy)' config/lint/legacy-classes.txt - > "$out/$1.txt"
   # shellcheck disable=SC2086
   "$JAVA_HOME/bin/javac" $jvm -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -encoding UTF-8 -Xmaxwarns 1000 -proc:none \

@@ -15,6 +15,7 @@ import io.ostraka.lab.model.ProgressListener;
 import io.ostraka.lab.model.Query;
 import io.ostraka.lab.model.Sample;
 import io.ostraka.lab.model.SampledDocument;
+import io.ostraka.lab.model.Verification;
 import io.ostraka.lab.simulation.Growth;
 import io.ostraka.lab.simulation.QueryRouting;
 import io.ostraka.query.filter.FilterPrinter;

@@ -1,4 +1,4 @@
-package io.ostraka.lab.verify;
+package io.ostraka.lab.model;
 
 import io.ostraka.core.placement.ShardKey;
 import java.util.List;

@@ -36,7 +36,7 @@ public final class Diagnostics {
     }
 
     /** Runs the parser of one record, and skips the record if it is malformed. */
-    void attempt(Supplier<String> location, Runnable parser) {
+    public void attempt(Supplier<String> location, Runnable parser) {
         try {
             parser.run();
         } catch (JsonParseException | BSONException | CommandException | IllegalArgumentException e) {

@@ -1,4 +1,4 @@
-package io.ostraka.lab.input;
+package io.ostraka.lab.live;
 
 import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
@@ -10,6 +10,9 @@ import com.mongodb.client.MongoDatabase;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.lab.input.Diagnostics;
+import io.ostraka.lab.input.DocumentSampler;
+import io.ostraka.lab.input.QuerySampler;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.LabException;
 import io.ostraka.lab.model.ProgressListener;

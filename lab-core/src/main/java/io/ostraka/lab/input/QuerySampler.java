@@ -201,7 +201,7 @@ public final class QuerySampler {
         return document.getString(field, EMPTY).getValue();
     }
 
-    long total() {
+    public long total() {
         return reservoir.seen();
     }
 

@@ -1,7 +1,7 @@
 package io.ostraka.lab.report;
 
 import io.ostraka.lab.analysis.Analysis;
-import io.ostraka.lab.verify.Verification;
+import io.ostraka.lab.model.Verification;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
