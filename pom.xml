@@ -31,6 +31,7 @@
     <module>console</module>
     <module>server</module>
     <module>lab</module>
+    <module>backup</module>
     <module>junit</module>
     <module>acceptance</module>
   </modules>
@@ -90,6 +91,7 @@
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-router</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-lab</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-lab-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.mongodb</groupId><artifactId>bson</artifactId><version>${bson.version}</version></dependency>

@@ -14,6 +14,7 @@
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-server</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-console</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-lab</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-backup</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.mongodb</groupId><artifactId>mongodb-driver-sync</artifactId><version>${driver.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-junit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>0.27.0</version><scope>test</scope>

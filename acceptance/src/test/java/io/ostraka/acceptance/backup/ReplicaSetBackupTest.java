@@ -1,0 +1,269 @@
+package io.ostraka.acceptance.backup;
+
+import static io.ostraka.acceptance.support.Templates.format;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoCollection;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.ClusterByHand;
+import io.ostraka.acceptance.support.InProcess;
+import io.ostraka.backup.archive.Archive;
+import io.ostraka.backup.archive.Manifest;
+import io.ostraka.core.file.Directories;
+import io.ostraka.node.apply.RedoLog;
+import io.ostraka.node.set.MemberState;
+import io.ostraka.node.view.View;
+import io.ostraka.server.process.MemberProcess;
+import io.ostraka.storage.StorageLimits;
+import io.ostraka.storage.StorageResources;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.bson.BsonBinary;
+import org.bson.BsonTimestamp;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Incremental backups, retention, and the rejection of damage and bad input. */
+@Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ReplicaSetBackupTest {
+    @TempDir
+    Path directory;
+
+    private final StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
+    private final Random random = new Random(1);
+    private final int port = ChildProcess.freePorts(1);
+    private final String uri = "mongodb://127.0.0.1:" + port + "/?directConnection=true";
+    private MemberProcess source;
+    private MongoClient client;
+    private Path archive;
+    private Path target;
+
+    @BeforeEach
+    void start() {
+        archive = directory.resolve("archive");
+        target = directory.resolve("restored");
+        source = open(directory.resolve("source"), port);
+        client = MongoClients.create(uri);
+        new Admin(client).run("{replSetInitiate: {}}");
+        insert(1, 1 << 20);
+    }
+
+    @AfterEach
+    void stop() {
+        client.close();
+        source.close();
+        resources.close();
+    }
+
+    private MemberProcess open(Path data, int at) {
+        return InProcess.start(MemberProcess.Kind.ALONE, data, "rs", at, resources, 0);
+    }
+
+    private static MongoCollection<Document> things(MongoClient client) {
+        return client.getDatabase("d").getCollection("things");
+    }
+
+    private BsonTimestamp insert(int id, int bytes) {
+        byte[] data = new byte[bytes];
+        random.nextBytes(data);
+        try (ClientSession session = client.startSession()) {
+            things(client)
+                    .insertOne(session, new Document("_id", id).append("k", id).append("data", data));
+            return session.getOperationTime();
+        }
+    }
+
+    private String backup() {
+        return ToolRun.succeeds("backup", "--uri", uri, "--to", archive);
+    }
+
+    private List<Integer> restoredIds(Object... options) throws IOException {
+        Directories.delete(target);
+        ToolRun.succeeds(Stream.concat(Stream.of("restore", "--from", archive, "--to", target), Stream.of(options))
+                .toArray());
+        try (MemberProcess restored = open(target.resolve("rs"), 0);
+                MongoClient reader = ClusterByHand.direct(restored.address())) {
+            assertThat(reader.getDatabase("d").runCommand(new Document("validate", "things")))
+                    .containsEntry("valid", true);
+            return things(reader).find().map(thing -> thing.getInteger("_id")).into(new ArrayList<>());
+        }
+    }
+
+    @Test
+    void laterBackupsCopyOnlyNewFilesAndSurvivePruning() throws IOException {
+        assertThat(backup()).doesNotContain("Copied 0.");
+        insert(2, 10);
+        assertThat(ToolRun.succeeds("backup", "--uri", uri, "--to", archive, "--keep", 1))
+                .contains("Copied 0.");
+        assertThat(new Archive(archive).backups()).containsExactly(archive.resolve("00000002"));
+        assertThat(restoredIds()).containsExactly(1, 2);
+        assertThat(directory.resolve("source/ostraka.checkpoints")).isEmptyDirectory();
+        try (View view = source.member().view()) {
+            assertThat(RedoLog.read(view.store(), 0, Long.MAX_VALUE)).isEmpty();
+        }
+        try (MemberProcess other = open(target.resolve("rs"), 0)) {
+            assertThat(ToolRun.fails("backup", "--uri", "mongodb://" + other.address(), "--to", archive))
+                    .contains("another deployment");
+        }
+    }
+
+    @Test
+    void followingResumesAfterTheToolAndTheServerRestart() throws IOException {
+        try (var _ = ToolRun.follow(uri, archive)) {
+            assertThat(ToolRun.fails("backup", "--uri", uri, "--to", archive)).contains("Another backup");
+        }
+        Files.writeString(archive.resolve("00000001/0.redo"), "torn append", StandardOpenOption.APPEND);
+        BsonTimestamp second = insert(2, 9 << 20);
+        things(client).createIndex(new Document("k", 1));
+        source.close();
+        source = open(directory.resolve("source"), port);
+        try (ToolRun run = ToolRun.follow(uri, archive)) {
+            run.awaitOutput("Resumed");
+            insert(3, 10);
+        }
+        assertThat(restoredIds("--time", ToolRun.time(new BsonTimestamp(second.getValue() - 1))))
+                .containsExactly(1);
+        assertThat(restoredIds("--time", ToolRun.time(second))).containsExactly(1, 2);
+        assertThat(restoredIds()).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void exceedingTheLagLimitLeavesAReportedGap() throws IOException {
+        ToolRun.follow(uri, archive, "--max-lag", 1).close();
+        BsonTimestamp lost = insert(2, 2 << 20);
+        insert(3, 10);
+        try (ToolRun run = ToolRun.follow(uri, archive)) {
+            run.awaitOutput("cannot be restored");
+        }
+        assertThat(ToolRun.fails("restore", "--from", archive, "--to", target, "--time", ToolRun.time(lost)))
+                .contains("No backup covers");
+        assertThat(restoredIds()).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    @Tag("long")
+    void periodicBackupsOverlap() {
+        try (ToolRun run = ToolRun.follow(uri, archive, "--interval", 3)) {
+            run.awaitOutput("00000002 covers");
+        }
+        assertThat(Manifest.read(archive.resolve("00000001"))
+                        .range()
+                        .overlaps(Manifest.read(archive.resolve("00000002")).range()))
+                .isTrue();
+    }
+
+    @Test
+    @Tag("long")
+    void aFailoverDuringTheCopyTakesANewCheckpoint() throws IOException {
+        try (MemberProcess second = open(directory.resolve("second"), 0)) {
+            addMember(source, second);
+            Admin admin = new Admin(client);
+            admin.run(
+                    "{configureFailPoint: 'failCommand', mode: 'alwaysOn', data: {failCommands: ['backupReadFile'], errorCode: 6}}");
+            ToolRun run = new ToolRun(
+                    "backup", "--uri", "mongodb://" + source.address() + "/?replicaSet=rs", "--to", archive);
+            run.awaitOutput("Retrying");
+            insert(2, 10);
+            admin.run("{replSetStepDown: 60}");
+            assertThat(run.exitsWith(0)).contains("new checkpoint");
+        }
+        assertThat(restoredIds()).containsExactly(1, 2);
+        try (MemberProcess restored = open(target.resolve("rs"), 0);
+                MemberProcess added = open(directory.resolve("added"), 0);
+                MongoClient reader = ClusterByHand.direct(added.address())) {
+            addMember(restored, added);
+            assertThat(things(reader).countDocuments()).isEqualTo(2);
+        }
+    }
+
+    private static void addMember(MemberProcess primary, MemberProcess added) {
+        try (MongoClient direct = ClusterByHand.direct(primary.address())) {
+            new Admin(direct)
+                    .run(format(
+                            "{replSetReconfig: {_id: 'rs', version: 9, members: [{_id: 0, host: '%s'}, {_id: 1, host: '%s'}]}}",
+                            primary.address(), added.address()));
+            Awaiting.await(() -> added.member().set().state() == MemberState.SECONDARY);
+        }
+    }
+
+    @Test
+    void damageToAnyFileIsRejectedBeforeTheTargetIsCreated() throws IOException {
+        backup();
+        List<Path> files;
+        try (Stream<Path> all = Files.walk(archive)) {
+            files = all.filter(
+                            file -> Files.isRegularFile(file) && file.toFile().length() > 0)
+                    .toList();
+        }
+        assertThat(files).hasSizeGreaterThan(8);
+        for (Path file : files) {
+            byte[] intact = Files.readAllBytes(file);
+            byte[] flipped = intact.clone();
+            flipped[random.nextInt(flipped.length)] ^= 1;
+            Files.write(file, flipped);
+            assertRejected();
+            Files.write(file, Arrays.copyOf(intact, intact.length - 1));
+            assertRejected();
+            Files.delete(file);
+            assertRejected();
+            Files.write(file, intact);
+        }
+        assertThat(ToolRun.succeeds("backup", "--verify", archive)).contains("is intact");
+
+        Files.writeString(
+                Collections.max(
+                        files, Comparator.comparingLong(file -> file.toFile().length())),
+                "damaged");
+        Files.createDirectory(archive.resolve("00000002"));
+        assertThat(ToolRun.fails("restore", "--from", archive, "--to", target)).contains("unfinished", "--time");
+        assertThat(backup()).contains("Replacing the damaged file");
+        ToolRun.succeeds("backup", "--verify", archive);
+    }
+
+    private void assertRejected() {
+        assertThat(ToolRun.fails("backup", "--verify", archive)).containsAnyOf("damaged", "unfinished");
+        assertThat(ToolRun.fails("restore", "--from", archive, "--to", target)).containsAnyOf("damaged", "unfinished");
+        assertThat(target).doesNotExist();
+    }
+
+    @Test
+    void badInputChangesNothing() throws IOException {
+        assertThat(ToolRun.fails("restore", "--from", archive, "--to", target)).contains("no backup");
+        backup();
+        Path precious = Files.writeString(Files.createDirectory(target).resolve("precious"), "x");
+        assertThat(ToolRun.fails("restore", "--from", archive, "--to", target)).contains("not an empty directory");
+        assertThat(ToolRun.fails("backup", "--uri", uri, "--to", target)).contains("not an empty directory");
+        assertThat(ToolRun.fails("restore", "--from", archive, "--to", target, "--time", "2001-01-01T01:00:00+01:00"))
+                .contains("No backup covers 2001-01-01T00:00:00Z");
+        assertThat(Directories.list(target, ".*")).containsExactly(precious);
+        assertThat(new ToolRun("restore", "--from", archive, "--time", "noon").exitsWith(2))
+                .contains("'noon' is neither");
+        assertThat(new ToolRun("backup", "--uri", uri, "--to", archive, "--keep", 0).exitsWith(2))
+                .contains("at least 1");
+        assertThat(new Admin(client).refusal("{backupLease: 1, seconds: 1, maxBytes: 1}"))
+                .isEqualTo(14);
+        assertThat(new Admin(client).refusal(new Document("backupCheckpoint", new BsonBinary(new UUID(0, 0)))))
+                .isEqualTo(43);
+    }
+}

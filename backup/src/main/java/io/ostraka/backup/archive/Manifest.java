@@ -1,0 +1,161 @@
+package io.ostraka.backup.archive;
+
+import io.ostraka.core.file.CheckedFile;
+import io.ostraka.storage.Stamp;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.UUID;
+import org.bson.BSONException;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
+import org.bson.json.JsonParseException;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The description of one finished backup.
+ *
+ * @param lease the backup's ID on the servers
+ * @param identity identifies the deployment; a restored one gets a new identity
+ * @param parts one for each replica set, the config servers first
+ */
+@NullMarked
+public record Manifest(Path directory, UUID lease, UUID identity, List<Part> parts) {
+    /** The shard name of a replica set that is not in a sharded cluster. */
+    public static final String UNSHARDED = "";
+
+    static final String FILE = "manifest";
+    private static final String POSITIONS = "positions";
+    private static final int FORMAT = 1;
+
+    /** One replica set's share of a backup. */
+    public record Part(String shard, String replicaSet, Checkpoint checkpoint, Log log) {}
+
+    /** The files of a store that contains nothing later than {@code time}. */
+    public record Checkpoint(BsonTimestamp time, List<StoredFile> files) {}
+
+    /** The valid prefix of a redo file: its offsets on the servers, and the time of its last record. */
+    public record Log(long start, long end, BsonTimestamp time) {
+        public long bytes() {
+            return end - start;
+        }
+    }
+
+    /** Rejects a name that would lead out of its directory. */
+    public static void checkFileName(String name) {
+        if (!name.matches("[^/\\\\:\\x00]+") || name.matches("\\.+")) {
+            throw new BackupException("'" + name + "' cannot be used as a file name");
+        }
+    }
+
+    public boolean isSharded() {
+        return !parts.getFirst().shard().equals(UNSHARDED);
+    }
+
+    /** The times that every replica set can be restored to. */
+    public TimeRange range() {
+        return new TimeRange(
+                Collections.max(
+                        parts.stream().map(part -> part.checkpoint().time()).toList()),
+                Collections.min(parts.stream().map(part -> part.log().time()).toList()));
+    }
+
+    public List<StoredFile> files() {
+        return parts.stream()
+                .flatMap(part -> part.checkpoint().files().stream())
+                .toList();
+    }
+
+    public RedoFile redo(Part part) {
+        return RedoFile.of(directory, parts.indexOf(part));
+    }
+
+    /** Makes the backup restorable up to its log positions. The files that it names must be on disk. */
+    public void write() throws IOException {
+        BsonArray logs = new BsonArray(parts.stream()
+                .map(Part::log)
+                .map(log -> new BsonDocument("start", new BsonInt64(log.start()))
+                        .append("end", new BsonInt64(log.end()))
+                        .append("time", log.time()))
+                .toList());
+        CheckedFile.replace(directory.resolve(POSITIONS), new BsonDocument(lease.toString(), logs).toJson());
+        if (!Files.exists(directory.resolve(FILE))) {
+            BsonArray sets = new BsonArray(parts.stream()
+                    .map(part -> new BsonDocument("shard", new BsonString(part.shard()))
+                            .append("replicaSet", new BsonString(part.replicaSet()))
+                            .append("time", part.checkpoint().time())
+                            .append(
+                                    "files",
+                                    new BsonArray(part.checkpoint().files().stream()
+                                            .map(StoredFile::toBson)
+                                            .toList())))
+                    .toList());
+            CheckedFile.replace(
+                    directory.resolve(FILE),
+                    new BsonDocument("format", new BsonInt32(FORMAT))
+                            .append("dataFormat", new BsonInt32(Stamp.FORMAT))
+                            .append("lease", new BsonString(lease.toString()))
+                            .append("identity", new BsonString(identity.toString()))
+                            .append("replicaSets", sets)
+                            .toJson());
+        }
+    }
+
+    public static Manifest read(Path directory) {
+        if (!Files.exists(directory.resolve(FILE))) {
+            throw new BackupException("Backup " + directory
+                    + " is unfinished: it has no manifest. It was interrupted or is still running.");
+        }
+        try {
+            BsonDocument stored = document(directory.resolve(FILE));
+            if (stored.getInt32("format").getValue() != FORMAT
+                    || stored.getInt32("dataFormat").getValue() > Stamp.FORMAT) {
+                throw new BackupException("Backup " + directory + " was written by a newer release. Use that release.");
+            }
+            String lease = stored.getString("lease").getValue();
+            BsonArray logs = document(directory.resolve(POSITIONS)).getArray(lease);
+            List<Part> parts = new ArrayList<>();
+            for (BsonValue value : stored.getArray("replicaSets")) {
+                BsonDocument set = value.asDocument();
+                BsonDocument log = logs.get(parts.size()).asDocument();
+                parts.add(new Part(
+                        set.getString("shard").getValue(),
+                        set.getString("replicaSet").getValue(),
+                        new Checkpoint(
+                                set.getTimestamp("time"),
+                                set.getArray("files").stream()
+                                        .map(StoredFile::parse)
+                                        .toList()),
+                        new Log(
+                                log.getNumber("start").longValue(),
+                                log.getNumber("end").longValue(),
+                                log.getTimestamp("time"))));
+            }
+            return new Manifest(
+                    directory,
+                    UUID.fromString(lease),
+                    UUID.fromString(stored.getString("identity").getValue()),
+                    List.copyOf(parts));
+        } catch (IOException | BSONException | JsonParseException e) {
+            throw new BackupException("Backup " + directory + " is damaged: " + e, e);
+        }
+    }
+
+    private static BsonDocument document(Path file) throws IOException {
+        return BsonDocument.parse(
+                CheckedFile.read(file).orElseThrow(() -> new BackupException(file + " is damaged: checksum mismatch")));
+    }
+
+    @Override
+    public String toString() {
+        return "Backup " + directory.getFileName() + " covers " + range();
+    }
+}

@@ -1,0 +1,245 @@
+package io.ostraka.backup.capture;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoException;
+import com.mongodb.MongoSecurityException;
+import com.mongodb.client.MongoClient;
+import io.ostraka.backup.archive.Archive;
+import io.ostraka.backup.archive.ArchiveVerifier;
+import io.ostraka.backup.archive.BackupException;
+import io.ostraka.backup.archive.Manifest;
+import io.ostraka.backup.archive.Parallel;
+import io.ostraka.backup.archive.RedoFile;
+import io.ostraka.backup.archive.Reporter;
+import io.ostraka.backup.archive.StoredFile;
+import io.ostraka.backup.archive.TimeRange;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.file.Directories;
+import io.ostraka.core.time.Ids;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.bson.BsonTimestamp;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Takes one backup, or keeps an archive current until it is stopped. */
+@NullMarked
+public final class BackupJob {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final int MAX_ATTEMPTS = 3;
+
+    /**
+     * The options of a job.
+     *
+     * @param interval the age at which a followed backup is succeeded by a new one
+     * @param keep how many backups the archive retains
+     * @param maxLagBytes how much unarchived log a member keeps
+     */
+    public record Settings(boolean follow, Duration interval, int keep, long maxLagBytes) {
+        /** How long the servers wait for this job, and this job for them. */
+        Duration leaseDuration() {
+            return follow ? Duration.ofHours(1) : Duration.ofMinutes(5);
+        }
+    }
+
+    private final Deployment deployment;
+    private final Archive archive;
+    private final Settings settings;
+    private final CompletableFuture<?> stop;
+    private final Reporter reporter;
+
+    /** The finished backup whose logs are being extended. */
+    private @Nullable RunningBackup followed;
+
+    public BackupJob(
+            MongoClient client, Archive archive, Settings settings, CompletableFuture<?> stop, Reporter reporter) {
+        deployment = new Deployment(client, settings, stop, reporter);
+        this.archive = archive;
+        this.settings = settings;
+        this.stop = stop;
+        this.reporter = reporter;
+    }
+
+    /** Explains a driver error without the full reply. */
+    public static String describe(MongoException error) {
+        if (error instanceof MongoSecurityException) {
+            return "Authentication failed. Check the user, password and authSource.";
+        }
+        if (Deployment.is(error, ErrorCode.COMMAND_NOT_FOUND)) {
+            return "A server does not support online backup. It is MongoDB or an older release of Ostraka.";
+        }
+        String message = error instanceof MongoCommandException reply
+                ? reply.getErrorMessage()
+                : String.valueOf(error.getMessage());
+        return Deployment.is(error, ErrorCode.UNAUTHORIZED)
+                ? message + ". Connect as a user with the 'backup' role."
+                : message;
+    }
+
+    public void run() throws IOException {
+        // A wrong address or role must fail before the archive is created.
+        var _ = deployment.shards();
+        try (var _ = archive.lock()) {
+            if (settings.follow()) {
+                follow();
+            } else {
+                take().release();
+                archive.prune(settings.keep());
+            }
+        }
+    }
+
+    /** Keeps its leases when it ends, so that the next run continues without a gap. */
+    private void follow() throws IOException {
+        resume();
+        do {
+            if (followed == null || isDue(followed.manifest().range())) {
+                RunningBackup next = take();
+                // The old backup is extended into the range of the new one.
+                extendToPresent();
+                if (followed != null) {
+                    followed.release();
+                }
+                followed = next;
+                archive.prune(settings.keep());
+            }
+            extend();
+            if (followed != null) {
+                reporter.status("Restorable up to "
+                        + TimeRange.describe(followed.manifest().range().last()));
+            }
+        } while (!Deployment.await(stop, POLL_INTERVAL));
+        extendToPresent();
+        if (followed == null) {
+            throw new BackupException("The latest writes were not archived. Run the backup again.");
+        }
+        reporter.result(followed.manifest().toString());
+    }
+
+    private void resume() throws IOException {
+        List<Manifest> earlier = archive.manifests(_ -> {});
+        if (!earlier.isEmpty()) {
+            Manifest last = earlier.getLast();
+            try {
+                new ArchiveVerifier(archive, reporter)
+                        .verify(last, last.parts(), last.range().last());
+            } catch (BackupException e) {
+                reporter.warn(e.getMessage() + ". Taking a new backup.");
+                return;
+            }
+            followed = RunningBackup.resume(deployment, last);
+            extend();
+            // A later backup that was interrupted must not remain the newest.
+            if (followed != null) {
+                archive.prune(Integer.MAX_VALUE);
+                reporter.result("Resumed. " + last);
+            }
+        }
+    }
+
+    private boolean isDue(TimeRange range) {
+        return range.last().getTime() - range.first().getTime()
+                >= settings.interval().toSeconds();
+    }
+
+    private void extend() throws IOException {
+        RunningBackup backup = followed;
+        if (backup != null) {
+            try {
+                backup.poll();
+                backup.manifest().write();
+            } catch (DiscontinuityException e) {
+                reporter.warn(e.getMessage() + ". Times from "
+                        + TimeRange.describe(Manifest.read(backup.manifest().directory())
+                                .range()
+                                .last()) + " until the next backup cannot be restored.");
+                backup.release();
+                followed = null;
+            }
+        }
+    }
+
+    /** Includes every write acknowledged so far. The router passes the newest time to the other shards in the next poll. */
+    private void extendToPresent() throws IOException {
+        extend();
+        BsonTimestamp present = followed == null ? RedoFile.START : followed.newestTime();
+        while (followed != null && followed.manifest().range().last().compareTo(present) < 0) {
+            extend();
+        }
+    }
+
+    private RunningBackup take() throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return takeOnce();
+            } catch (DiscontinuityException e) {
+                if (attempt == MAX_ATTEMPTS) {
+                    throw e;
+                }
+                reporter.warn(e.getMessage() + ". Restarting the backup.");
+            }
+        }
+    }
+
+    private RunningBackup takeOnce() throws IOException {
+        UUID lease = Ids.system().uuid();
+        CheckpointCopier copier = new CheckpointCopier(deployment, archive, reporter, lease);
+        Path directory = archive.createBackup();
+        RunningBackup backup = new RunningBackup(deployment, directory, lease);
+        try {
+            UUID identity = backup.open();
+            if (archive.manifests(_ -> {}).stream()
+                    .anyMatch(other -> !other.identity().equals(identity))) {
+                throw new BackupException(
+                        archive.root() + " holds backups of another deployment. Choose another directory.");
+            }
+            copyWhilePolling(backup, copier);
+            Manifest manifest;
+            do {
+                backup.poll();
+                manifest = backup.manifest();
+            } while (manifest.range().last().compareTo(manifest.range().first()) < 0);
+            manifest.write();
+            reporter.result("Copied " + Reporter.megabytes(copier.downloadedBytes()) + " for checkpoints of "
+                    + Reporter.megabytes(manifest.files().stream()
+                            .mapToLong(StoredFile::size)
+                            .sum()));
+            reporter.result(manifest.toString());
+            return backup;
+        } catch (IOException | RuntimeException e) {
+            backup.release();
+            Directories.delete(directory);
+            throw e;
+        }
+    }
+
+    private void copyWhilePolling(RunningBackup backup, CheckpointCopier copier) throws IOException {
+        reporter.begin("Copying checkpoints", 0);
+        try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
+            CompletableFuture<Void> copied = CompletableFuture.runAsync(() -> backup.copyCheckpoints(copier), thread);
+            try {
+                while (!Deployment.await(copied, POLL_INTERVAL)) {
+                    extend();
+                    if (stop.isDone()) {
+                        throw new BackupException(
+                                "The backup was stopped before it finished. The next one reuses the copied files.");
+                    }
+                    backup.poll();
+                }
+                copied.join();
+            } catch (CompletionException e) {
+                throw Parallel.unchecked(Objects.requireNonNull(e.getCause()));
+            } finally {
+                thread.shutdownNow();
+            }
+        }
+    }
+}

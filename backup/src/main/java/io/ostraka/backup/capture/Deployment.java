@@ -1,0 +1,156 @@
+package io.ostraka.backup.capture;
+
+import com.mongodb.MongoConnectionPoolClearedException;
+import com.mongodb.MongoException;
+import com.mongodb.MongoSocketException;
+import com.mongodb.MongoTimeoutException;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoDatabase;
+import io.ostraka.backup.archive.BackupException;
+import io.ostraka.backup.archive.Manifest;
+import io.ostraka.backup.archive.Reporter;
+import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.command.spec.BackupSpecs;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+
+/** Sends backup commands to a router or replica set, and retries them during failovers. Thread-safe. */
+@NullMarked
+final class Deployment {
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+    private static final long RELEASE_TIMEOUT_SECONDS = 3;
+
+    private final MongoDatabase admin;
+    private final BackupJob.Settings settings;
+    private final CompletableFuture<?> stop;
+    private final Reporter reporter;
+
+    /** A wrong address or certificate fails at once. Only a deployment that has replied is waited for. */
+    private volatile boolean reached;
+
+    Deployment(MongoClient client, BackupJob.Settings settings, CompletableFuture<?> stop, Reporter reporter) {
+        admin = client.getDatabase("admin");
+        this.settings = settings;
+        this.stop = stop;
+        this.reporter = reporter;
+    }
+
+    /** Returns the shard name of each replica set, the config servers first. */
+    List<String> shards() {
+        BsonDocument reply = run(Manifest.UNSHARDED, new BsonDocument(BackupSpecs.TOPOLOGY.name(), new BsonInt32(1)));
+        reached = true;
+        if (reply.getBoolean("clusterMember", BsonBoolean.FALSE).getValue()) {
+            throw new BackupException(
+                    "The server is a shard or config server. Connect to a router to back up its cluster.");
+        }
+        return reply.containsKey("shards")
+                ? reply.getArray("shards").stream()
+                        .map(name -> name.asString().getValue())
+                        .toList()
+                : List.of(Manifest.UNSHARDED);
+    }
+
+    static BsonDocument command(CommandSpec<?> spec, UUID lease) {
+        return new BsonDocument(spec.name(), new BsonBinary(lease));
+    }
+
+    BsonDocument leaseCommand(UUID lease) {
+        return command(BackupSpecs.LEASE, lease)
+                .append("seconds", new BsonInt64(settings.leaseDuration().toSeconds()))
+                .append("maxBytes", new BsonInt64(settings.maxLagBytes()));
+    }
+
+    void release(String shard, UUID lease) {
+        try {
+            admin.withTimeout(RELEASE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .runCommand(addressed(shard, leaseCommand(lease).append("seconds", new BsonInt64(0))));
+        } catch (MongoException unreachable) {
+            // The lease expires by itself.
+        }
+    }
+
+    /** Runs a read command and returns its checked bytes. */
+    byte[] read(String shard, BsonDocument command) {
+        BsonDocument reply = run(shard, command);
+        byte[] data = reply.getBinary("data").getData();
+        CRC32C crc = new CRC32C();
+        crc.update(data);
+        if (crc.getValue() != reply.getNumber("crc").longValue()) {
+            throw new BackupException("Data was corrupted between the server and this program. Run the backup again.");
+        }
+        return data;
+    }
+
+    BsonDocument run(String shard, BsonDocument command) {
+        Deadline deadline = Deadline.in(Clock.SYSTEM, settings.leaseDuration().toMillis());
+        for (boolean first = true; ; first = false) {
+            try {
+                return admin.runCommand(addressed(shard, command), BsonDocument.class);
+            } catch (MongoException e) {
+                if (is(e, ErrorCode.CURSOR_NOT_FOUND) || is(e, ErrorCode.SHARD_NOT_FOUND)) {
+                    throw new DiscontinuityException(BackupJob.describe(e), e);
+                }
+                if (!reached
+                        || !isTransient(e)
+                        || deadline.hasPassed()
+                        || Thread.currentThread().isInterrupted()
+                        || await(stop, RETRY_INTERVAL)) {
+                    throw e;
+                }
+                if (first) {
+                    reporter.warn("Retrying: " + BackupJob.describe(e));
+                }
+            }
+        }
+    }
+
+    private static BsonDocument addressed(String shard, BsonDocument command) {
+        return shard.equals(Manifest.UNSHARDED) ? command : command.append("shard", new BsonString(shard));
+    }
+
+    static boolean is(MongoException error, ErrorCode code) {
+        return ErrorCode.of(error.getCode()).equals(Optional.of(code));
+    }
+
+    private static boolean isTransient(MongoException error) {
+        return error instanceof MongoSocketException
+                || error instanceof MongoTimeoutException
+                || error instanceof MongoConnectionPoolClearedException
+                || Stream.of(
+                                ErrorCode.CONFIG_SERVER_UNREACHABLE,
+                                ErrorCode.TEMPORARILY_UNAVAILABLE,
+                                ErrorCode.EXCEEDED_MEMORY_LIMIT,
+                                ErrorCode.RESOURCE_EXHAUSTED,
+                                ErrorCode.NETWORK_TIMEOUT)
+                        .anyMatch(code -> is(error, code))
+                || ErrorCode.of(error.getCode())
+                        .filter(code -> code.kind() == ErrorCode.Kind.FAILOVER)
+                        .isPresent();
+    }
+
+    /** Returns whether the future completed in time. */
+    static boolean await(CompletableFuture<?> future, Duration timeout) {
+        try {
+            return Clock.SYSTEM.await(future, timeout.toNanos());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new BackupException("The backup was interrupted", e);
+        }
+    }
+}

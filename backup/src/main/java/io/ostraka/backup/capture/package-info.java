@@ -1,0 +1,2 @@
+/** Copies checkpoints and redo logs from a running deployment. Start reading at {@code BackupJob}. */
+package io.ostraka.backup.capture;

@@ -1,0 +1,103 @@
+package io.ostraka.backup.cli;
+
+import com.mongodb.client.MongoClient;
+import io.ostraka.backup.archive.Archive;
+import io.ostraka.backup.archive.ArchiveVerifier;
+import io.ostraka.backup.archive.Reporter;
+import io.ostraka.backup.capture.BackupJob;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code ostraka backup}. */
+@Command(
+        name = "ostraka backup",
+        sortOptions = false,
+        usageHelpWidth = 110,
+        customSynopsis = {
+            "ostraka backup --uri URI --to DIR [--follow] [OPTION ...]",
+            "       ostraka backup --verify DIR"
+        },
+        description = "%nTakes an online, incremental backup of a cluster or replica set at one cluster time.%n")
+@NullMarked
+final class BackupCommand implements ToolCommand {
+    @Mixin
+    private ConnectionOptions connection = new ConnectionOptions();
+
+    @Option(
+            names = "--to",
+            paramLabel = "DIR",
+            description = "The backup directory. Files that it has are not copied again.")
+    private @Nullable Path to;
+
+    @Option(names = "--follow", description = "Archive all later writes until stopped, for restores to any time.")
+    private boolean follow;
+
+    @Option(
+            names = "--interval",
+            paramLabel = "SECONDS",
+            description = "With --follow, start a new backup this often (default: 86400).")
+    private @Nullable Integer interval;
+
+    @Option(
+            names = "--keep",
+            paramLabel = "N",
+            description = "After each backup, delete all but the newest N (default: keep all).")
+    private @Nullable Integer keep;
+
+    @Option(
+            names = "--max-lag",
+            paramLabel = "MB",
+            description = "The unarchived writes that each member keeps (default: 4096).")
+    private @Nullable Integer maxLag;
+
+    @Option(
+            names = "--verify",
+            paramLabel = "DIR",
+            description = "Check every backup in a directory and list the times it covers.")
+    private @Nullable Path verify;
+
+    @Override
+    public Optional<String> problem() {
+        List<Integer> numbers =
+                Stream.of(interval, keep, maxLag).filter(Objects::nonNull).toList();
+        if (verify != null) {
+            return connection.isEmpty() && to == null && !follow && numbers.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of("--verify takes no other option");
+        }
+        if (numbers.stream().anyMatch(number -> number < 1)) {
+            return Optional.of("--interval, --keep and --max-lag must be at least 1");
+        }
+        if (interval != null && !follow) {
+            return Optional.of("--interval needs --follow");
+        }
+        return to == null ? Optional.of("--to is required") : connection.problem();
+    }
+
+    @Override
+    public void execute(Reporter reporter, CompletableFuture<?> stop) throws IOException {
+        if (verify != null) {
+            new ArchiveVerifier(new Archive(verify), reporter).verifyAll();
+            return;
+        }
+        BackupJob.Settings settings = new BackupJob.Settings(
+                follow,
+                interval == null ? Duration.ofDays(1) : Duration.ofSeconds(interval),
+                keep == null ? Integer.MAX_VALUE : keep,
+                (maxLag == null ? 4096L : maxLag.longValue()) << 20);
+        try (MongoClient client = connection.connect()) {
+            new BackupJob(client, new Archive(Objects.requireNonNull(to)), settings, stop, reporter).run();
+        }
+    }
+}

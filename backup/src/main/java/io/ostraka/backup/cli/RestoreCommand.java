@@ -1,0 +1,65 @@
+package io.ostraka.backup.cli;
+
+import io.ostraka.backup.archive.Archive;
+import io.ostraka.backup.archive.Reporter;
+import io.ostraka.backup.archive.TimeRange;
+import io.ostraka.backup.restore.RestoreJob;
+import io.ostraka.backup.restore.RestorePoint;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code ostraka restore}. */
+@Command(
+        name = "ostraka restore",
+        sortOptions = false,
+        usageHelpWidth = 110,
+        customSynopsis = "ostraka restore --from DIR [--to DIR] [--time T] [--host SET=HOST:PORT ...]",
+        description = "%nBuilds new data directories from a backup, and prints the commands that start them.%n")
+@NullMarked
+final class RestoreCommand implements ToolCommand {
+    @Option(names = "--from", paramLabel = "DIR", required = true, description = "The backup directory.")
+    private @Nullable Path from;
+
+    @Option(names = "--to", paramLabel = "DIR", description = "An empty or new directory (default: ${DEFAULT-VALUE}).")
+    private Path to = Path.of("restored");
+
+    @Option(
+            names = "--time",
+            paramLabel = "T",
+            description =
+                    "A time such as 2030-01-31T12:00:00Z, or a cluster time as SECONDS:INCREMENT (default: the latest).")
+    private @Nullable TimeRange time;
+
+    @Option(
+            names = "--host",
+            paramLabel = "SET=HOST:PORT",
+            description = "The new address of each replica set of a sharded cluster. Not needed for 'ostraka cluster'.")
+    private Map<String, String> hosts = new LinkedHashMap<>();
+
+    @Option(names = "--only", paramLabel = "SET", description = "Restore only this replica set. Repeatable.")
+    private Set<String> only = new LinkedHashSet<>();
+
+    @Override
+    public Optional<String> problem() {
+        return !only.isEmpty() && (time == null || !time.first().equals(time.last()) || hosts.isEmpty())
+                ? Optional.of("--only needs the same --host options and --time SECONDS:INCREMENT on every host")
+                : Optional.empty();
+    }
+
+    @Override
+    public void execute(Reporter reporter, CompletableFuture<?> stop) throws IOException {
+        Archive archive = new Archive(Objects.requireNonNull(from));
+        new RestoreJob(archive, RestorePoint.select(archive, Optional.ofNullable(time)), hosts, only, reporter).run(to);
+    }
+}

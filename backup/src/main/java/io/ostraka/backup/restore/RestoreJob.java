@@ -1,0 +1,204 @@
+package io.ostraka.backup.restore;
+
+import io.ostraka.backup.archive.Archive;
+import io.ostraka.backup.archive.ArchiveVerifier;
+import io.ostraka.backup.archive.BackupException;
+import io.ostraka.backup.archive.Manifest;
+import io.ostraka.backup.archive.Parallel;
+import io.ostraka.backup.archive.RedoFile;
+import io.ostraka.backup.archive.Reporter;
+import io.ostraka.backup.archive.StoredFile;
+import io.ostraka.backup.archive.TimeRange;
+import io.ostraka.command.transaction.TransactionId;
+import io.ostraka.core.file.Directories;
+import io.ostraka.core.file.Durable;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Ids;
+import io.ostraka.node.apply.PreparedTransaction;
+import io.ostraka.node.member.OfflineMember;
+import io.ostraka.node.transaction.CommitDecisions;
+import io.ostraka.node.view.View;
+import io.ostraka.server.embedded.RestoredCluster;
+import io.ostraka.server.process.Version;
+import io.ostraka.sharding.shard.StoredRows;
+import io.ostraka.storage.DataFolder;
+import io.ostraka.storage.Stamp;
+import io.ostraka.storage.StorageLimits;
+import io.ostraka.storage.StorageResources;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.bson.BsonTimestamp;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Builds one data directory for each replica set. Replaying every log up to the same cluster time gives a state that a
+ * crash of the whole cluster could have left, so the servers finish migrations and DDL operations when they start.
+ */
+@NullMarked
+public final class RestoreJob {
+    private static final Namespace USERS = new Namespace("admin", "system.users");
+
+    private final Archive archive;
+    private final Manifest manifest;
+    private final BsonTimestamp time;
+    private final List<Manifest.Part> parts;
+    private final NewAddresses addresses;
+    private final Reporter reporter;
+
+    /** The undelivered commit times of each restored coordinator. */
+    private final Map<String, Map<TransactionId, BsonTimestamp>> decisions = new ConcurrentHashMap<>();
+
+    private final Set<Manifest.Part> undecided = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger committed = new AtomicInteger();
+    private final AtomicInteger aborted = new AtomicInteger();
+    private volatile boolean secured;
+
+    /** Restores the replica sets in {@code only}, or all if it is empty. */
+    public RestoreJob(
+            Archive archive, RestorePoint point, Map<String, String> hosts, Set<String> only, Reporter reporter) {
+        this.archive = archive;
+        this.reporter = reporter;
+        manifest = point.manifest();
+        time = point.time();
+        addresses = new NewAddresses(manifest, hosts);
+        parts = manifest.parts().stream()
+                .filter(part -> only.isEmpty() || only.contains(part.replicaSet()))
+                .toList();
+        parts.forEach(part -> Manifest.checkFileName(part.replicaSet()));
+        if (parts.size() < only.size()) {
+            throw new BackupException("--only must name one of "
+                    + manifest.parts().stream().map(Manifest.Part::replicaSet).toList());
+        }
+    }
+
+    public void run(Path target) throws IOException {
+        Archive.requireEmpty(target);
+        if (target.toAbsolutePath()
+                .normalize()
+                .startsWith(archive.root().toAbsolutePath().normalize())) {
+            throw new BackupException("--to must be outside the backup directory");
+        }
+        new ArchiveVerifier(archive, reporter).verify(manifest, parts, time);
+        Archive.createPrivateDirectory(target);
+        Path staging = Files.createDirectory(target.resolve("unfinished-restore"));
+        try {
+            build(staging);
+            if (addresses.isEmbedded()) {
+                RestoredCluster.describe(target, parts.size() - 1, secured);
+            }
+            for (Manifest.Part part : parts) {
+                Files.move(
+                        staging.resolve(part.replicaSet()),
+                        target.resolve(part.replicaSet()),
+                        StandardCopyOption.ATOMIC_MOVE);
+            }
+        } finally {
+            Directories.delete(staging);
+        }
+        Durable.sync(target);
+        if (committed.get() + aborted.get() > 0) {
+            reporter.result("Prepared transactions: " + committed + " committed, " + aborted + " aborted");
+        }
+        reporter.result("Restored to " + TimeRange.describe(time) + ". Start it with:");
+        addresses.startCommands(target, parts, secured).forEach(command -> reporter.result("  " + command));
+    }
+
+    private void build(Path staging) {
+        reporter.begin(
+                "Copying checkpoints",
+                parts.stream()
+                        .flatMap(part -> part.checkpoint().files().stream())
+                        .mapToLong(StoredFile::size)
+                        .sum());
+        Parallel.forEach(parts, part -> copy(part, staging));
+        reporter.begin(
+                "Replaying redo logs",
+                parts.stream().mapToLong(part -> part.log().bytes()).sum());
+        try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT.withVerification(0))) {
+            Parallel.forEach(parts, part -> {
+                try (DataFolder folder = lock(part, staging);
+                        OfflineMember member = new OfflineMember(folder, resources)) {
+                    replay(part, member);
+                    addresses.store(part, member);
+                    inspect(part, member);
+                }
+            });
+            Parallel.forEach(undecided, part -> {
+                try (DataFolder folder = lock(part, staging);
+                        OfflineMember member = new OfflineMember(folder, resources)) {
+                    resolve(member);
+                }
+            });
+        }
+    }
+
+    private static DataFolder lock(Manifest.Part part, Path staging) throws IOException {
+        Path directory = staging.resolve(part.replicaSet());
+        Archive.createPrivateDirectory(directory);
+        Ids ids = Ids.system();
+        return DataFolder.open(directory, Version.PROGRAM, () -> Stamp.fresh(Version.PROGRAM, ids.uuid(), ids.uuid()));
+    }
+
+    private void copy(Manifest.Part part, Path staging) throws IOException {
+        try (DataFolder folder = lock(part, staging)) {
+            Path store = Files.createDirectory(folder.path().resolve("db"));
+            Parallel.forEach(part.checkpoint().files(), file -> {
+                Path copy = Files.copy(archive.path(file), store.resolve(file.name()));
+                // The archive may be read-only, and a copy inherits its permissions.
+                var _ = copy.toFile().setWritable(true);
+                Durable.sync(copy);
+                reporter.advance(file.size());
+            });
+            Durable.sync(store);
+        }
+    }
+
+    private void replay(Manifest.Part part, OfflineMember member) {
+        var _ = manifest.redo(part).scan(0, part.log().bytes(), RedoFile.START, record -> {
+            if (Long.compareUnsigned(record.time(), time.getValue()) > 0) {
+                return false;
+            }
+            member.replay(record);
+            reporter.advance(record.size());
+            return true;
+        });
+    }
+
+    private void inspect(Manifest.Part part, OfflineMember member) {
+        decisions.put(
+                part.shard(),
+                member.decisions().stream()
+                        .collect(Collectors.toMap(CommitDecisions.Decision::id, CommitDecisions.Decision::time)));
+        try (View view = member.views().open()) {
+            if (!view.prepared().isEmpty()) {
+                undecided.add(part);
+            }
+            if (!StoredRows.all(view, USERS).isEmpty()) {
+                secured = true;
+            }
+        }
+    }
+
+    /**
+     * Decides the prepared transactions. A coordinator keeps a commit until every participant has applied it, so a missing one
+     * means abort. If the coordinator is restored elsewhere, the shard requests the decision when it starts.
+     */
+    private void resolve(OfflineMember member) {
+        for (PreparedTransaction transaction : member.views().prepared()) {
+            transaction.coordinator().map(shard -> decisions.get(shard.name())).ifPresent(commits -> {
+                Optional<BsonTimestamp> commitTime = Optional.ofNullable(commits.get(transaction.id()));
+                member.decide(transaction.id(), commitTime);
+                (commitTime.isPresent() ? committed : aborted).incrementAndGet();
+            });
+        }
+    }
+}

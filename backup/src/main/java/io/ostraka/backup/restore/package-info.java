@@ -1,0 +1,2 @@
+/** Builds data directories from a backup. Start reading at {@code RestoreJob}. */
+package io.ostraka.backup.restore;
