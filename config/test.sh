@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # ./ostraka test [--long | --reference DIR] [maven arguments]: the whole suite, then its minutes by group.
 set -uo pipefail
-cd "$(dirname "$0")/.."
+cd "$(dirname "$0")/.." || exit
 
 # Maven arguments may select modules, and the linter needs all of them.
 case "$*" in "" | --long) lint=true ;; *) lint=false ;; esac
