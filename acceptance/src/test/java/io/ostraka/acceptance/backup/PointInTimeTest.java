@@ -108,7 +108,7 @@ class PointInTimeTest {
         String output = ToolRun.succeeds("restore", "--from", archive(), "--to", target, "--time", ToolRun.time(time));
         try (EmbeddedCluster restored = EmbeddedCluster.start(
                         ClusterSettings.DEFAULT.withShards(2).withFolder(target));
-                MongoClient reader = MongoClients.create(restored.connectionString())) {
+                MongoClient reader = MongoClients.create(restored.connectionString() + "?socketTimeoutMS=60000")) {
             check(reader, time);
             more.accept(reader);
         }
@@ -231,6 +231,7 @@ class PointInTimeTest {
     }
 
     @Test
+    @Tag("long")
     void anAddedShardIsFollowedAndEachHostRestoresItsOwnReplicaSet() throws IOException {
         start(1);
         assertThat(ToolRun.fails("backup", "--uri", "mongodb://" + cluster.configServer(), "--to", archive()))

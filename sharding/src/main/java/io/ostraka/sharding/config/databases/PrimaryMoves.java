@@ -9,6 +9,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.DatabaseRow;
+import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.resharding.MoveCollectionCommands;
 import io.ostraka.sharding.config.services.ConfigServices;
@@ -196,6 +197,13 @@ public final class PrimaryMoves implements Jobs {
                 moved.put(collection.namespace(), collection.uuid());
             } else if (owner.equals(Optional.of(to))) {
                 moved.put(collection.namespace(), collection.uuid());
+            }
+        }
+        // A former primary's migration may have committed without finishing. Untracking its collection now would leave
+        // the donor with a second, blocked copy.
+        for (MovePlan plan : services.plans().all()) {
+            if (moved.containsKey(plan.namespace())) {
+                var _ = operation.await(services.moves().run(plan));
             }
         }
         return moved;
