@@ -8,6 +8,7 @@ import io.ostraka.backup.capture.BackupJob;
 import io.ostraka.core.Allowed;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.server.log.ServerLog;
+import io.ostraka.server.options.Spelling;
 import io.ostraka.server.process.StartRefused;
 import io.ostraka.storage.FolderRefused;
 import io.ostraka.storage.StorageFailure;
@@ -84,7 +85,10 @@ public final class BackupTool {
             command.execute(reporter, stop);
             return 0;
         } catch (CommandLine.ParameterException e) {
-            reporter.warn(name + ": " + e.getMessage() + "\nRun '" + name + " --help' for the options.");
+            String hint = Spelling.suggestOption(
+                    arguments, parser.getCommandSpec().optionsMap().keySet());
+            reporter.warn(name + ": " + e.getMessage() + (hint.isEmpty() ? "" : "." + hint) + "\nRun '" + name
+                    + " --help' for the options.");
             return BAD_OPTION;
         } catch (MongoException e) {
             reporter.warn(name + ": " + BackupJob.describe(e));
