@@ -10,7 +10,7 @@ stage=$target/stage
 
 copy_program() {
   mkdir -p "$stage/lib" "$stage/examples"
-  cp -R packaging/bin packaging/conf packaging/systemd docs ./*.md LICENSE NOTICE "$stage"
+  cp -R packaging/bin packaging/conf packaging/prometheus packaging/systemd docs ./*.md LICENSE NOTICE "$stage"
   cp examples/*.js "$stage/examples"
   cp "$target"/dependency/*.jar "$stage/lib"
   cp "$target/bom.json" "$stage/sbom.cdx.json"

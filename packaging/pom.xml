@@ -9,6 +9,7 @@
   <packaging>pom</packaging>
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-lab</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-console</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-backup</artifactId></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml.version}</version></dependency>
   </dependencies>

@@ -24,6 +24,7 @@ check() {
   ! grep -q "warning:" "$out/$1.log"
 }
 
+if [ "${OSTRAKA_CLIENTS:-}" = present ]; then bash config/lint/web.sh; fi
 check main -Xep:RequireExplicitNullMarking:WARN
 check test -Xep:NullAway:OFF
 "$JAVA_HOME/bin/java" -cp "$tools" de.thetaphi.forbiddenapis.cli.CliMain -d "$out/test" -c "$classpath" \

@@ -44,6 +44,7 @@ import io.ostraka.router.gather.RulesOfCluster;
 import io.ostraka.router.gather.ScatterGather;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.gather.StaleRetry;
+import io.ostraka.router.monitor.MonitorCommands;
 import io.ostraka.router.remote.ConfigServers;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.router.remote.Threads;
@@ -67,6 +68,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -146,6 +148,11 @@ public final class Router implements AutoCloseable {
 
     /** Makes it; nothing is asked of the cluster before a client does. */
     public Router(Parts parts) {
+        this(parts, _ -> List.of());
+    }
+
+    /** Adds commands from higher modules, which may call the router's own through its dispatcher. */
+    public Router(Parts parts, Function<Supplier<Dispatcher>, List<Command<?>>> extraCommands) {
         RouterTime time = new RouterTime(parts.clock());
         client = new ClusterClient(new ClusterClient.Parts(
                 parts.transport(), parts.key(), time, parts.clock(), parts.ids(), parts.clientLimits()));
@@ -165,6 +172,8 @@ public final class Router implements AutoCloseable {
         ClusterConcerns concerns = new ClusterConcerns(services);
         commands.addAll(ClusterCommands.of(services, client, parts.process(), concerns, settings));
         commands.addAll(new TransactionsOnCluster(services).all());
+        commands.addAll(new MonitorCommands(services, client, parts.process().host()).all());
+        commands.addAll(extraCommands.apply(this::dispatcher));
         AccessControl access = parts.access()
                 .apply(
                         new ProcessState(this::commands, services.cursors(), operations),
@@ -269,7 +278,7 @@ public final class Router implements AutoCloseable {
                 sections(parts));
     }
 
-    private Dispatcher dispatcher() {
+    public Dispatcher dispatcher() {
         return dispatcher;
     }
 

@@ -41,6 +41,8 @@ class AuthorizationMatrixTest {
             "hostManager",
             "logApplicationMessage",
             "hostManager clusterManager",
+            "broadcastQueries chunkMap clusterOverview getDiagnosticData keyHeatMap shardKeyReport",
+            "clusterMonitor searchCoordinator",
             "setShardKey",
             "clusterManager enableSharding",
             "getFreeMonitoringStatus getDatabaseVersion",

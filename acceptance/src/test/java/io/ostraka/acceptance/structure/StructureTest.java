@@ -52,6 +52,7 @@ class StructureTest {
                         only("com.google.common..", "io.ostraka.query.geo.."),
                         only(
                                 "java.net..",
+                                "io.ostraka.console..",
                                 "io.ostraka.security..",
                                 "io.ostraka.server.embedded..",
                                 "io.ostraka.core.operation..",
@@ -59,6 +60,9 @@ class StructureTest {
                                 "io.ostraka.server.process..",
                                 "io.ostraka.replication.raft.." // Ratis asks for an address; it opens none
                                 ),
+                        only("io.micrometer..", "io.ostraka.console.."),
+                        only("io.prometheus..", "io.ostraka.console.."),
+                        only("io.ostraka.console..", "io.ostraka.console..", "io.ostraka.server.cli.."),
                         only("org.bouncycastle..", "io.ostraka.wire.tls.."),
                         only("org.xerial.snappy..", "io.ostraka.wire.."),
                         only("com.github.luben..", "io.ostraka.wire.."),

@@ -73,7 +73,12 @@ public final class CommonCommands {
                 true, parts.role(), parts.topology(), parts.sessions().sessions(), parts.clock()));
         all.add(new GetMoreCommand(parts.cursors()));
         all.add(new KillCursorsCommand(parts.cursors()));
-        all.add(new ServerStatusCommand(parts.process(), parts.clock(), sections(parts)));
+        all.add(new ServerStatusCommand(
+                parts.process(),
+                parts.clock(),
+                sections(parts),
+                () -> parts.counters().get().usage().latencyHistograms()));
+        all.add(DiagnosticData.command(parts.table(), parts.clock()));
         List<Parameters.Parameter> parameters = new ArrayList<>(new LogVerbosity(parts.hooks()).parameters());
         parameters.add(Parameters.Parameter.number(
                 "cursorTimeoutMillis",
@@ -121,6 +126,14 @@ public final class CommonCommands {
                         .orElseGet(BsonDocument::new));
         sections.put("opcounters", () -> parts.counters().get().toBson());
         sections.put("opLatencies", () -> parts.counters().get().usage().latencies());
+        sections.put("asserts", () -> parts.counters().get().asserts());
+        sections.put(
+                "globalLock",
+                () -> ActivitySections.globalLock(
+                        parts.operations(),
+                        parts.table().get(),
+                        parts.clock().nanos() - parts.process().startedNanos()));
+        sections.put("extra_info", ActivitySections::extraInfo);
         sections.put("mem", ProcessMemory::status);
         sections.put("memoryBudget", ProcessMemory::budget);
         sections.put(

@@ -27,16 +27,22 @@ import org.bson.BsonValue;
  * A section named with zero or false is left out. Unknown names are ignored.
  */
 final class ServerStatusCommand extends DeclaredCommand<ServerStatusCommand.Request> {
-    record Request(java.util.Set<String> left) {}
+    record Request(java.util.Set<String> left, boolean histograms) {}
 
     private final ProcessInfo process;
     private final Clock clock;
     private final Map<String, Supplier<? extends BsonValue>> sections;
+    private final Supplier<BsonDocument> latencyHistograms;
 
-    ServerStatusCommand(ProcessInfo process, Clock clock, Map<String, Supplier<? extends BsonValue>> sections) {
+    ServerStatusCommand(
+            ProcessInfo process,
+            Clock clock,
+            Map<String, Supplier<? extends BsonValue>> sections,
+            Supplier<BsonDocument> latencyHistograms) {
         super(DiagnosticSpecs.SERVER_STATUS.withParser(ServerStatusCommand::parseRequest));
         this.process = process;
         this.clock = clock;
+        this.latencyHistograms = latencyHistograms;
         this.sections = new LinkedHashMap<>(sections);
     }
 
@@ -52,7 +58,10 @@ final class ServerStatusCommand extends DeclaredCommand<ServerStatusCommand.Requ
                 left.add(cursor.name());
             }
         }
-        return new Request(left);
+        return new Request(
+                left,
+                fields.body().get("opLatencies") instanceof BsonDocument options
+                        && fields.nested("opLatencies", RawDocument.of(options)).bool("histograms", false));
     }
 
     @Override
@@ -69,7 +78,8 @@ final class ServerStatusCommand extends DeclaredCommand<ServerStatusCommand.Requ
                 .put("localTime", new BsonDateTime(clock.wallMillis()));
         sections.forEach((name, section) -> {
             if (!request.left().contains(name)) {
-                BsonValue numbers = section.get();
+                BsonValue numbers =
+                        request.histograms() && name.equals("opLatencies") ? latencyHistograms.get() : section.get();
                 boolean none = numbers.isDocument()
                         && numbers.asDocument().isEmpty(); // Some sections exist only on a primary.
                 if (!none) {

@@ -330,6 +330,7 @@ public final class Dispatcher {
         } finally {
             operations.end(operation);
             long took = clock.nanos() - operation.startedNanos();
+            operation.examined().finished(took);
             slow.note(new ProfileEntry(operation, namespace, fields, reply, error, took, clock.wallMillis()));
         }
     }
@@ -372,6 +373,7 @@ public final class Dispatcher {
     }
 
     private Reply failed(Client client, CommandException refused) {
+        counters.countError(refused);
         BsonDocument reply = refused.toReply();
         if (OF_STATE.contains(refused.code())) {
             // Replaces the topologyVersion of a remote process.

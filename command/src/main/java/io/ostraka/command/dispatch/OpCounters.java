@@ -1,5 +1,7 @@
 package io.ostraka.command.dispatch;
 
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +17,8 @@ public final class OpCounters {
     private final LongAdder delete = new LongAdder();
     private final LongAdder getmore = new LongAdder();
     private final LongAdder command = new LongAdder();
+    private final LongAdder internalErrors = new LongAdder();
+    private final LongAdder userErrors = new LongAdder();
     private final Map<String, Outcomes> commands = new ConcurrentHashMap<>();
     private final Usage usage = new Usage();
 
@@ -73,5 +77,15 @@ public final class OpCounters {
                 .append("delete", new BsonInt64(delete.sum()))
                 .append("getmore", new BsonInt64(getmore.sum()))
                 .append("command", new BsonInt64(command.sum()));
+    }
+
+    /** Counts an error reply. An internal error is a bug in the server. */
+    void countError(CommandException error) {
+        (error.code() == ErrorCode.INTERNAL_ERROR ? internalErrors : userErrors).increment();
+    }
+
+    public BsonDocument asserts() {
+        return new BsonDocument("regular", new BsonInt64(internalErrors.sum()))
+                .append("user", new BsonInt64(userErrors.sum()));
     }
 }

@@ -121,4 +121,9 @@ public final class Usage {
         });
         return new BsonDocument("totals", totals);
     }
+
+    /** Returns {@code opLatencies} with histograms. */
+    public BsonDocument latencyHistograms() {
+        return all.toBson(true);
+    }
 }

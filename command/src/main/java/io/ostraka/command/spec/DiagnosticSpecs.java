@@ -49,5 +49,18 @@ public final class DiagnosticSpecs {
             CommandSpec.of("validateDBMetadata", database("validate", READ)).withParser(ValidateMetadataRequest::parse);
     public static final CommandSpec<Fields> WHATSMYURI = CommandSpec.of("whatsmyuri", NOTHING.on(Scope.AUTHENTICATED));
 
+    public static final CommandSpec<Fields> GET_DIAGNOSTIC_DATA =
+            CommandSpec.of("getDiagnosticData", admin("serverStatus", STATELESS));
+
+    // The console's commands reveal key values, as currentOp does, so they require its privilege.
+    public static final CommandSpec<Fields> BROADCAST_QUERIES =
+            CommandSpec.of("broadcastQueries", admin("inprog", CONTROL));
+    public static final CommandSpec<Fields> CHUNK_MAP = CommandSpec.of("chunkMap", admin("inprog", CONTROL));
+    public static final CommandSpec<Fields> CLUSTER_OVERVIEW =
+            CommandSpec.of("clusterOverview", admin("inprog", CONTROL));
+    public static final CommandSpec<Fields> KEY_HEAT_MAP = CommandSpec.of("keyHeatMap", admin("inprog", CONTROL));
+    public static final CommandSpec<Fields> SHARD_KEY_REPORT =
+            CommandSpec.of("shardKeyReport", admin("inprog", CONTROL));
+
     private DiagnosticSpecs() {}
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
 /** An operation's execution statistics and progress, for the profiler and {@code currentOp}. Thread-safe. */
@@ -30,6 +31,7 @@ public final class OperationStats {
     private Optional<Part> first = Optional.empty();
     private boolean sorts;
     private final AtomicInteger lockWaits = new AtomicInteger();
+    private volatile List<LongAdder> durationTotals = List.of();
     private long keys;
     private long documents;
     private Optional<Work> work = Optional.empty();
@@ -94,5 +96,21 @@ public final class OperationStats {
 
     public boolean isWaitingForLock() {
         return lockWaits.get() > 0;
+    }
+
+    /** Requests that an equal share of this operation's duration be added to a total when it ends. */
+    public synchronized void chargeDurationTo(LongAdder totalNanos) {
+        if (durationTotals.isEmpty()) {
+            durationTotals = new ArrayList<>(1);
+        }
+        durationTotals.add(totalNanos);
+    }
+
+    public void finished(long nanos) {
+        if (!durationTotals.isEmpty()) {
+            synchronized (this) {
+                durationTotals.forEach(total -> total.add(nanos / durationTotals.size()));
+            }
+        }
     }
 }

@@ -58,6 +58,7 @@ public final class JsonReport {
         ValueStatistics values = measures.values();
         Growth growth = measures.growth();
         Document json = new Document("key", candidate.key().pattern())
+                .append("current", analysis.data().collection().isShardedBy(candidate.key()))
                 .append("score", round(candidate.score()))
                 .append(
                         "problems",

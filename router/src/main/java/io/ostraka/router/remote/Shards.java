@@ -109,4 +109,9 @@ public final class Shards {
             refresh(operation);
         }
     }
+
+    /** Returns the cached shards without contacting the config servers. */
+    public List<ShardId> cached() {
+        return List.copyOf(known.keySet());
+    }
 }

@@ -190,4 +190,9 @@ public final class RoutingCache {
                 entries.keySet().stream().map(Namespace::database).distinct().count();
         return counters.toBson(databases, entries.size());
     }
+
+    /** Refreshes a collection's routing without counting a stale routing error. */
+    public Routing latest(Namespace namespace, Operation operation) {
+        return refresh(entry(namespace), namespace, Optional.of(get(namespace, operation)), operation);
+    }
 }

@@ -12,7 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
-/** Reports the queries that the shard key cannot target. Does no work without a listener. Thread-safe. */
+/** Reports the queries that the shard key cannot target. Counts broadcasts by shape. Thread-safe. */
 @NullMarked
 public final class BroadcastMonitor {
     /** Runs on the request's thread, before the query is sent. A retried query is reported again. */
@@ -21,6 +21,12 @@ public final class BroadcastMonitor {
     }
 
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+
+    private final BroadcastShapes shapes = new BroadcastShapes();
+
+    public BroadcastShapes shapes() {
+        return shapes;
+    }
 
     public void add(Listener listener) {
         listeners.add(listener);
@@ -33,6 +39,10 @@ public final class BroadcastMonitor {
     /** Targets a query that is about to run, as opposed to one that is only explained. */
     public Target target(Routing routing, Filter filter, Optional<RawDocument> collation, Operation operation) {
         Target target = Targeter.of(routing, filter, collation);
+        if (target.whyBroadcast().isPresent()) {
+            shapes.record(
+                    routing.table().orElseThrow(), filter, target.whyBroadcast().get(), operation);
+        }
         if (!listeners.isEmpty() && routing.isSharded()) {
             target.whyUntargeted().ifPresent(reason -> {
                 BsonDocument printed = FilterPrinter.print(filter);

@@ -56,6 +56,7 @@ public final class Authorizer {
         rule(this::killCursors, "killCursors");
         rule(this::killOp, "killOp");
         rule(Authorizer::profile, "profile");
+        rule((caller, _) -> caller.require(Resource.CLUSTER, "serverStatus", "replSetGetStatus"), "getDiagnosticData");
         rule(Authorizer::checkMetadata, "checkMetadataConsistency");
         rule((caller, _) -> caller.require(Resource.ALL_DATABASES, "validate"), "validateDBMetadata");
         rule(

@@ -80,18 +80,22 @@ public enum Scram {
             throw ErrorCode.BAD_VALUE.because("Password cannot be empty");
         }
         byte[] salt = randomBytes(saltBytes);
+        byte[] salted = saltedPassword(secret, salt, iterations);
+        return new BsonDocument("iterationCount", new BsonInt32(iterations))
+                .append("salt", base64(salt))
+                .append("storedKey", base64(hash(hmac(salted, "Client Key"))))
+                .append("serverKey", base64(hmac(salted, "Server Key")));
+    }
+
+    byte[] saltedPassword(String secret, byte[] salt, int iterations) {
         try {
-            byte[] salted = SecretKeyFactory.getInstance("PBKDF2With" + macName())
+            return SecretKeyFactory.getInstance("PBKDF2With" + macName())
                     .generateSecret(new PBEKeySpec(
                             secret.toCharArray(),
                             salt,
                             iterations,
                             MessageDigest.getInstance(digest).getDigestLength() * Byte.SIZE))
                     .getEncoded();
-            return new BsonDocument("iterationCount", new BsonInt32(iterations))
-                    .append("salt", base64(salt))
-                    .append("storedKey", base64(hash(hmac(salted, "Client Key"))))
-                    .append("serverKey", base64(hmac(salted, "Server Key")));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }

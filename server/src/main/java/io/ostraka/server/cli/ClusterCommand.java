@@ -1,8 +1,12 @@
 package io.ostraka.server.cli;
 
+import io.ostraka.console.HttpEndpoint;
+import io.ostraka.core.time.Clock;
+import io.ostraka.server.embedded.ClusterProcesses;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import io.ostraka.server.log.ServerLog;
+import io.ostraka.server.options.HttpOptions;
 import io.ostraka.server.options.OptionError;
 import io.ostraka.server.options.Spelling;
 import io.ostraka.server.process.Version;
@@ -27,6 +31,7 @@ final class ClusterCommand {
     /** Seconds within which everything must have stopped. */
     private static final long STOP_SECONDS = 10;
 
+    private static final String DEMO_HTTP_PORT = "28017";
     private static final String PASSWORD_VARIABLE = "OSTRAKA_ROOT_PASSWORD";
 
     @Option(names = "--shards", paramLabel = "N", description = "shards (3)")
@@ -63,6 +68,23 @@ final class ClusterCommand {
                     + ", or is generated and shown once")
     private boolean auth;
 
+    @Option(
+            names = "--http-port",
+            paramLabel = "PORT",
+            description = "serve the web console, metrics and health checks (off; demo: " + DEMO_HTTP_PORT + ")")
+    private Optional<String> httpPort = Optional.empty();
+
+    @Option(names = "--http-bind-ip", paramLabel = "IP", description = "address of the HTTP port (127.0.0.1)")
+    private Optional<String> httpBindIp = Optional.empty();
+
+    @Option(
+            names = "--http-hosts",
+            paramLabel = "NAMES",
+            description = "comma-separated host names that HTTP clients may use")
+    private Optional<String> httpHosts = Optional.empty();
+
+    private final boolean demo;
+
     private final Optional<String> rootPassword =
             Optional.ofNullable(System.getenv(PASSWORD_VARIABLE)).filter(password -> !password.isEmpty());
 
@@ -72,11 +94,20 @@ final class ClusterCommand {
             description = "show this help")
     private boolean help;
 
-    private ClusterCommand() {}
+    private ClusterCommand(boolean demo) {
+        this.demo = demo;
+    }
 
-    static ExitCode run(Console console, List<String> arguments) {
-        ClusterCommand command = new ClusterCommand();
+    static ExitCode run(Console console, List<String> arguments, boolean demo) {
+        ClusterCommand command = new ClusterCommand(demo);
         CommandLine line = new CommandLine(command);
+        if (demo) {
+            var spec = line.getCommandSpec().name("ostraka demo");
+            spec.usageMessage()
+                    .description(
+                            "Starts a temporary cluster with the web console and a workload on a good and a bad shard key.");
+            List.of("--data", "--auth").forEach(option -> spec.remove(spec.findOption(option)));
+        }
         try {
             line.parseArgs(arguments.stream()
                     .flatMap(argument -> argument.startsWith("--") && argument.contains("=")
@@ -87,7 +118,7 @@ final class ClusterCommand {
             throw new OptionError(e.getMessage() + "."
                     + Spelling.suggestOption(
                             arguments, line.getCommandSpec().optionsMap().keySet())
-                    + " ostraka cluster --help lists the options.");
+                    + " " + line.getCommandName() + " --help lists the options.");
         }
         if (command.help) {
             line.usage(console.out());
@@ -97,7 +128,7 @@ final class ClusterCommand {
     }
 
     private ClusterSettings settings() {
-        check("--shards", shards, 1, ClusterSettings.MAX_SHARDS);
+        check("--shards", shards, demo ? 2 : 1, ClusterSettings.MAX_SHARDS);
         check("--routers", routers, 1, 100);
         check("--members", members, 1, ClusterSettings.MAX_MEMBERS);
         check("--port", port, 0, 65_535 - (shards + 1) * members - routers);
@@ -127,6 +158,8 @@ final class ClusterCommand {
 
     private ExitCode run(Console console) {
         ClusterSettings settings = settings();
+        Optional<HttpOptions> http = HttpOptions.of(
+                demo && httpPort.isEmpty() ? Optional.of(DEMO_HTTP_PORT) : httpPort, httpBindIp, httpHosts);
         try (ServerLog serverLog = log == null
                 ? ServerLog.quiet(console.err())
                 : ServerLog.open(Optional.of(log), true, ServerLog.Rotation.RENAME, 0, console.err())) {
@@ -135,8 +168,17 @@ final class ClusterCommand {
             console.catchSignals(STOP_SECONDS);
             console.abortOnFatalErrors();
             console.onUserSignal(serverLog::rotate);
-            try (EmbeddedCluster cluster = EmbeddedCluster.start(settings, serverLog, hooks)) {
-                console.out().println(greeting(cluster));
+            try (EmbeddedCluster cluster = EmbeddedCluster.start(settings, serverLog, hooks);
+                    HttpEndpoint endpoint = http.isEmpty()
+                            ? null
+                            : HttpStartup.start(
+                                    http.get(), auth, Optional.empty(), () -> ClusterProcesses.of(cluster));
+                    DemoWorkload _ = demo
+                            ? new DemoWorkload(
+                                    ClusterProcesses.of(cluster).getFirst().dispatcher(), shards, Clock.SYSTEM)
+                            : null) {
+                console.out()
+                        .println(greeting(cluster, endpoint == null ? "" : "Web console    " + endpoint.url() + "\n"));
                 console.awaitStop();
                 console.out().println("Stopping ...");
             }
@@ -168,15 +210,17 @@ final class ClusterCommand {
         };
     }
 
-    private String greeting(EmbeddedCluster cluster) {
-        String where = data == null
-                ? "Data is temporary and is deleted at shutdown; use --data DIR to keep it."
-                : "Data is in " + data.toAbsolutePath() + ".";
+    private String greeting(EmbeddedCluster cluster, String consoleLine) {
+        String where = demo
+                ? "Data is temporary.\nThe same workload runs on demo.events_by_device (a good key) and demo.events_by_time (a bad key)."
+                : data == null
+                        ? "Data is temporary and is deleted at shutdown; use --data DIR to keep it."
+                        : "Data is in " + data.toAbsolutePath() + ".";
         return String.format(
                 Locale.ROOT,
                 """
                 Ostraka %s: %d shard%s, %d router%s, %d config server%s. %s
-                Connect with   mongosh %s
+                %sConnect with   mongosh %s
                 Then try       sh.status()
                 Ctrl-C stops it.""",
                 Version.PROGRAM,
@@ -187,6 +231,7 @@ final class ClusterCommand {
                 members,
                 members == 1 ? "" : "s",
                 where,
+                consoleLine,
                 shellArguments(cluster.connectionString()));
     }
 

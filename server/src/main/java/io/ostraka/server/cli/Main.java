@@ -19,6 +19,7 @@ public final class Main {
             Usage: ostraka COMMAND [OPTION ...]
 
               cluster   Start a complete sharded cluster in one process
+              demo      Start a cluster with the web console and a sample workload
               mongod    Start a standalone server, a shard (--shardsvr) or a config server (--configsvr)
               mongos    Start a router (--configdb SET/HOST:PORT)
               lab       Compare shard keys on your documents and queries
@@ -56,7 +57,7 @@ public final class Main {
 
     private static ExitCode run(Console console, String command, List<String> arguments) {
         return switch (command) {
-            case "cluster" -> ClusterCommand.run(console, arguments);
+            case "cluster", "demo" -> ClusterCommand.run(console, arguments, command.equals("demo"));
             case "train" -> Training.run(console); // for the launcher
             case "lab" -> runTool("io.ostraka.lab.cli.LabCommand", arguments);
             case "junit-server" -> ControlCommand.run(console);

@@ -2,6 +2,7 @@ package io.ostraka.server.embedded;
 
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 
+import io.ostraka.command.admin.MonitoredProcess;
 import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Deadline;
@@ -39,6 +40,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -414,5 +416,14 @@ public final class EmbeddedCluster implements AutoCloseable {
         }
         resources.close();
         folder.close();
+    }
+
+    List<MonitoredProcess> monitored() {
+        return Stream.concat(
+                        routers.stream().map(RouterProcess::monitored),
+                        processes.stream()
+                                .filter(process -> !process.isClosed())
+                                .map(MemberProcess::monitored))
+                .toList();
     }
 }

@@ -103,6 +103,10 @@ final class Foundation implements AutoCloseable {
         topology.changed();
     }
 
+    Dispatcher dispatcher() {
+        return dispatcher;
+    }
+
     ProcessInfo info() {
         return info;
     }

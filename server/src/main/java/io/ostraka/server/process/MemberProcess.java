@@ -3,6 +3,7 @@ package io.ostraka.server.process;
 import io.ostraka.command.admin.CommonCommands;
 import io.ostraka.command.admin.ConnPoolStatsCommand;
 import io.ostraka.command.admin.DropConnectionsCommand;
+import io.ostraka.command.admin.MonitoredProcess;
 import io.ostraka.command.admin.Parameters;
 import io.ostraka.command.admin.RefreshCounters;
 import io.ostraka.command.admin.Role;
@@ -39,10 +40,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonInt64;
 import org.bson.BsonValue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -220,6 +223,12 @@ public final class MemberProcess implements AutoCloseable {
     private CommandTable table(QueryAnalyzer analyzer) {
         Map<String, Supplier<? extends BsonValue>> sections = new LinkedHashMap<>(MemberSections.of(member));
         sections.putAll(cluster.sections());
+        LongAdder elections = new LongAdder();
+        member.leaderTasks().add(_ -> {
+            elections.increment();
+            return () -> {};
+        });
+        sections.put("electionMetrics", () -> new BsonDocument("numElectionsWon", new BsonInt64(elections.sum())));
         sections.put("queryAnalyzers", analyzer::status);
         sections.put("dataFormatVersion", () -> new BsonInt32(member.formatVersion()));
         CommonCommands.Parts common = foundation.common(role(), parameters(), sections);
@@ -326,5 +335,14 @@ public final class MemberProcess implements AutoCloseable {
         closed = true;
         foundation.close();
         member.close();
+    }
+
+    public MonitoredProcess monitored() {
+        String role = switch (settings.kind) {
+            case ALONE -> "standalone";
+            case SHARD -> "shard";
+            case CONFIG -> "config";
+        };
+        return new MonitoredProcess(address(), role, foundation.dispatcher());
     }
 }

@@ -1,6 +1,9 @@
 package io.ostraka.server.process;
 
+import io.ostraka.command.admin.MonitoredProcess;
+import io.ostraka.lab.command.ShardKeyReportCommand;
 import io.ostraka.router.Router;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /** A {@code mongos}. */
@@ -13,25 +16,27 @@ public final class RouterProcess implements AutoCloseable {
         ProcessAccess access = new ProcessAccess(settings);
         ports = new Ports(settings);
         try {
-            router = new Router(new Router.Parts(
-                    ports.info("mongos"),
-                    configdb,
-                    ports.transport(),
-                    settings.key(),
-                    access::forRouter,
-                    settings.clock(),
-                    settings.ids(),
-                    new SplittableRandom(settings.ids().random()),
-                    settings.log(),
-                    settings.hooks(),
-                    settings.parameters().sessionTimeout(),
-                    access.withParameters(settings.serverParameters()),
-                    settings.parameters().others(),
-                    settings.parameters().testCommands(),
-                    Foundation.slow(settings),
-                    settings.limits().server(),
-                    settings.limits().client(),
-                    spill));
+            router = new Router(
+                    new Router.Parts(
+                            ports.info("mongos"),
+                            configdb,
+                            ports.transport(),
+                            settings.key(),
+                            access::forRouter,
+                            settings.clock(),
+                            settings.ids(),
+                            new SplittableRandom(settings.ids().random()),
+                            settings.log(),
+                            settings.hooks(),
+                            settings.parameters().sessionTimeout(),
+                            access.withParameters(settings.serverParameters()),
+                            settings.parameters().others(),
+                            settings.parameters().testCommands(),
+                            Foundation.slow(settings),
+                            settings.limits().server(),
+                            settings.limits().client(),
+                            spill),
+                    dispatcher -> List.of(new ShardKeyReportCommand(dispatcher)));
         } catch (RuntimeException e) {
             ports.close();
             throw e;
@@ -67,5 +72,9 @@ public final class RouterProcess implements AutoCloseable {
     public void close() {
         router.close();
         spill.close();
+    }
+
+    public MonitoredProcess monitored() {
+        return new MonitoredProcess(address(), "router", router.dispatcher());
     }
 }

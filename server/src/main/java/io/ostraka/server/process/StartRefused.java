@@ -17,9 +17,13 @@ public final class StartRefused extends RuntimeException {
 
     /** The address cannot be listened on. */
     static StartRefused port(String host, int port, Throwable cause) {
+        return port(host, port, "--port", cause);
+    }
+
+    public static StartRefused port(String host, int port, String option, Throwable cause) {
         return new StartRefused(
                 "Port " + port + " on " + host + " is unavailable: " + cause.getMessage()
-                        + ". Stop the process that uses it, or choose another with --port.",
+                        + ". Stop the process that uses it, or choose another with " + option + ".",
                 true,
                 cause);
     }

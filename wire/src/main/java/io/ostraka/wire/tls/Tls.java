@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_SSL_CONFIGURATION;
 import io.ostraka.core.log.LogEvent;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -22,6 +23,7 @@ import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.NullMarked;
@@ -108,13 +110,23 @@ public final class Tls {
                 .ssl()
                 .getSocketFactory()
                 .createSocket(socket, new ByteArrayInputStream(consumed), true);
-        SSLParameters parameters = secured.getSSLParameters();
+        return handshake(secured, forServer(secured.getSSLParameters()));
+    }
+
+    /** Returns the context with the current certificates for accepted connections. */
+    public SSLContext serverContext() {
+        return contexts.incoming().ssl();
+    }
+
+    /** Applies the protocols and the client certificate policy. */
+    public SSLParameters forServer(SSLParameters parameters) {
+        parameters.setProtocols(settings.protocols().toArray(String[]::new));
         if (settings.allowConnectionsWithoutCertificates()) {
             parameters.setWantClientAuth(true);
         } else {
             parameters.setNeedClientAuth(true);
         }
-        return handshake(secured, parameters);
+        return parameters;
     }
 
     /** Runs the client's handshake, and checks that the peer's certificate names {@code host}. */
@@ -137,11 +149,15 @@ public final class Tls {
 
     /** Returns the RFC 2253 subject of an accepted client, if the CA file validates its certificate. */
     public Optional<String> verifiedSubject(SSLSocket socket) {
+        return verifiedSubject(socket.getSession(), socket.getInetAddress());
+    }
+
+    public Optional<String> verifiedSubject(SSLSession session, InetAddress remote) {
         if (settings.incoming().caFile().isEmpty()) {
             return Optional.empty();
         }
         try {
-            X509Certificate[] chain = Arrays.stream(socket.getSession().getPeerCertificates())
+            X509Certificate[] chain = Arrays.stream(session.getPeerCertificates())
                     .map(X509Certificate.class::cast)
                     .toArray(X509Certificate[]::new);
             // The handshake does not validate a resumed session, or anything under allowInvalidCertificates.
@@ -154,7 +170,7 @@ public final class Tls {
                     LOG.atWarn(),
                     20_000_250,
                     "Ignoring the invalid certificate of {remote}: {reason}",
-                    socket.getInetAddress().getHostAddress(),
+                    remote.getHostAddress(),
                     e.getMessage());
             return Optional.empty();
         }

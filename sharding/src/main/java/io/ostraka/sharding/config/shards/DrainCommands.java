@@ -163,6 +163,15 @@ public final class DrainCommands {
         }
         ShardDrainer.Left left = draining.left(shard.id(), operation);
         reply.append("state", new BsonString(left.isNothing() ? "drainingComplete" : "ongoing"));
-        return left.into(reply, left.isNothing() ? "" : draining.obstacle(shard.id()));
+        String obstacle = left.isNothing() ? "" : draining.obstacle(shard.id());
+        if (!obstacle.isEmpty() || !left.held().isEmpty()) {
+            reply.append(
+                    "obstacle",
+                    new BsonString(
+                            obstacle.isEmpty()
+                                    ? "not moved: " + String.join(", ", left.held())
+                                    : obstacle.substring("; ".length())));
+        }
+        return left.into(reply, obstacle);
     }
 }

@@ -1,0 +1,34 @@
+// Usage: node visit.cjs NAME URL [TEXT | click:TEXT ...]
+const assert = require("node:assert/strict");
+const { withBrowser } = require("./chromium.cjs");
+
+const [name, url, ...steps] = process.argv.slice(2).filter((argument) => argument !== "--");
+
+withBrowser(async (browser) => {
+  const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+  const errors = [];
+  page.on("pageerror", (error) => errors.push(error.stack));
+  page.on(
+    "console",
+    (message) => message.type() === "error" && !message.location().url.includes("/api/") && errors.push(message.text()),
+  );
+  const screenshot = (suffix) =>
+    page.screenshot({ path: `target/screenshots/${name}-${suffix}.png`, fullPage: true, caret: "initial" });
+  page.setDefaultTimeout(60000);
+  await page.goto(url);
+  try {
+    for (const step of steps) {
+      if (step.startsWith("click:")) await page.getByText(step.slice("click:".length), { exact: true }).first().click();
+      else await page.getByText(step).first().waitFor();
+    }
+  } finally {
+    await screenshot("light");
+    assert.deepEqual(errors, []);
+  }
+  await page.emulateMedia({ colorScheme: "dark" });
+  await page.locator("#status").evaluate((status) => status.replaceChildren());
+  await page.getByText("Checked at").waitFor();
+  await screenshot("dark");
+  assert.equal(await page.locator("main :is(b, i, u)").count(), 0, "names and values must stay text");
+  assert.deepEqual(errors, []);
+});

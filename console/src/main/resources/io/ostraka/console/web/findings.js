@@ -1,0 +1,85 @@
+// The cards that both pages show.
+import {
+  badge,
+  bar,
+  bytes,
+  card,
+  collectionLink,
+  command,
+  count,
+  duration,
+  element,
+  muted,
+  number,
+  push,
+  row,
+  table,
+} from "./view.js";
+
+export const isCritical = ({ code }) => code === "noPrimary" || code === "memberDown";
+
+export function problemCard(problem) {
+  return element(
+    `section.card.problem.${isCritical(problem) ? "critical" : "warning"}`,
+    row(element("h2", problem.title), problem.ns && push(collectionLink(problem.ns))),
+    element("p", problem.detail),
+    command(problem.command),
+  );
+}
+
+function progress({ unit, done, total, secondsLeft }) {
+  const amount =
+    unit === "bytes" ? `${bytes(done)} of about ${bytes(total)}` : `${number(done)} of ${count(total, "chunk")}`;
+  return `${amount} · ${secondsLeft === undefined ? "time left unknown" : `about ${duration(Math.max(1, secondsLeft))} left`}`;
+}
+
+export function movementsCard(movements) {
+  return (
+    movements.length > 0 &&
+    card(
+      "Data movement",
+      "",
+      movements.map((movement) => [
+        row(
+          badge(movement.kind, "good"),
+          element("h3", movement.subject),
+          muted(movement.description),
+          push(progress(movement)),
+        ),
+        bar([[movement.done / movement.total, "var(--good)"]]),
+        muted(`Waiting for ${movement.waitingFor}.`),
+        movement.command && command(movement.command),
+      ]),
+    )
+  );
+}
+
+export function broadcastsCard(shapes) {
+  const rows = shapes.map((shape) => [
+    [element("p", collectionLink(shape.ns)), element("code", `${shape.command} ${shape.filter}`)],
+    number(shape.count),
+    duration(shape.totalMicros / 1e6),
+    duration(shape.totalMicros / 1e6 / shape.count),
+    [
+      element("p", `Broadcast because ${shape.cause}.`),
+      muted(shape.remedy),
+      shape.filter !== "{}" && command(shape.remedyCommand),
+    ],
+  ]);
+  return card(
+    "Broadcast queries",
+    "costliest first, from all routers",
+    table(
+      ["Query shape", "Count", "Total time", "Mean", "Cause and remedy"],
+      rows,
+      "No query was broadcast in the last ten minutes.",
+    ),
+  );
+}
+
+export function samplingNote({ unsampledMembers }) {
+  return (
+    unsampledMembers.length > 0 &&
+    element("p.warning", `Load figures omit ${unsampledMembers.join(", ")}: unreachable, or keySampling is off.`)
+  );
+}

@@ -1,0 +1,99 @@
+// Elements and formats. Server data enters the page only as text nodes and properties, never as markup.
+
+const PALETTE = ["#3f83c9", "#2fa387", "#9a6ad6", "#d9a12b", "#d4649b", "#7f9c35", "#3bb0cc", "#a97a5a"];
+const colors = new Map();
+
+/** Creates an element from a selector such as "div.card". Children that are false or missing are skipped. */
+export function element(selector, ...children) {
+  const [tag, ...classes] = selector.split(".");
+  const node = document.createElement(tag);
+  node.className = classes.join(" ");
+  node.append(...children.flat(Infinity).filter((child) => child || child === 0));
+  return node;
+}
+
+export function styled(selector, style, title = "") {
+  const node = Object.assign(element(selector), { title });
+  Object.assign(node.style, style);
+  return node;
+}
+
+export function shardColor(name) {
+  if (!colors.has(name)) colors.set(name, PALETTE[colors.size % PALETTE.length]);
+  return colors.get(name);
+}
+
+export const sum = (items, value) => items.reduce((total, item) => total + value(item), 0);
+export const number = (value) => value.toLocaleString("en", { maximumFractionDigits: value < 10 ? 1 : 0 });
+export const count = (value, noun) => `${number(value)} ${noun}${value === 1 ? "" : "s"}`;
+export const percent = (share) => (typeof share === "number" ? `${number(share * 100)}%` : "–");
+export const time = (millis) => new Date(millis).toLocaleTimeString("en-GB");
+export const range = ({ from, to }) => `${from} → ${to}`;
+
+export function bytes(value) {
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, value)) / 10));
+  return `${number(value / 1024 ** power)}\u00a0${["B", "KB", "MB", "GB", "TB"][power]}`;
+}
+
+export function duration(seconds) {
+  const [size, unit] = [
+    [3600, "h"],
+    [60, "min"],
+    [1, "s"],
+  ].find(([least]) => seconds >= least) ?? [0.001, "ms"];
+  return `${number(seconds / size)}\u00a0${unit}`;
+}
+
+export const muted = (...text) => element("span.muted", text);
+export const row = (...children) => element("div.row", children);
+export const push = (...children) => element("span.push", children);
+export const badge = (text, tone) => element(`span.badge.${tone}`, text);
+export const dot = (background) => styled("span.dot", { background });
+export const shardName = (name) => element("span", dot(shardColor(name)), name);
+export const button = (text, onclick) => Object.assign(element("button", text), { onclick });
+export const card = (title, note, ...body) => element("section.card", row(element("h2", title), muted(note)), body);
+export const collectionLink = (ns) => Object.assign(element("a", ns), { href: `#${new URLSearchParams({ ns })}` });
+export const keyPattern = (key) =>
+  element(
+    "code",
+    `{${Object.entries(key)
+      .map(([field, kind]) => `${field}: ${JSON.stringify(kind)}`)
+      .join(", ")}}`,
+  );
+
+/** Draws parts of the form [share, color, tooltip]. */
+export const bar = (parts) =>
+  element(
+    "div.bar",
+    parts.map(([share, background, title]) => styled("span", { width: `${(share || 0) * 100}%`, background }, title)),
+  );
+
+export function table(headings, rows, whenEmpty) {
+  if (rows.length === 0) return muted(whenEmpty);
+  const line = (cells, tag) =>
+    element(
+      "tr",
+      cells.map((cell) => element(tag, cell)),
+    );
+  return element(
+    "div.scroll",
+    element(
+      "table",
+      line(headings, "th"),
+      rows.map((cells) => line(cells, "td")),
+    ),
+  );
+}
+
+export function command(text) {
+  const code = element("code", text);
+  const copy = button("Copy", async () => {
+    try {
+      await navigator.clipboard.writeText(text);
+      copy.textContent = "Copied";
+    } catch {
+      getSelection().selectAllChildren(code);
+    }
+  });
+  return element("div.command", code, copy);
+}

@@ -1,0 +1,2 @@
+/** Runs the shard key lab as a router command. */
+package io.ostraka.lab.command;

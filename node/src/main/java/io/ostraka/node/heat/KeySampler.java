@@ -1,0 +1,189 @@
+package io.ostraka.node.heat;
+
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.command.request.KeySamplesRequest;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.time.Clock;
+import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.catalog.CollectionEntry;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Samples the shard keys of the documents that a member reads and writes, in two-second windows. Thread-safe. */
+@NullMarked
+public final class KeySampler {
+    private static final Logger LOG = LoggerFactory.getLogger(KeySampler.class);
+    private static final int MAX_COLLECTIONS = 512;
+
+    /** Every second tick ends a window, even if it comes early. */
+    private static final long MIN_WINDOW_MILLIS = 1_500;
+
+    private record Reservoirs(KeyReservoir reads, KeyReservoir writes) {}
+
+    private final KeyHistory history = new KeyHistory();
+    private volatile Map<UUID, Reservoirs> open = new ConcurrentHashMap<>();
+    private volatile boolean enabled;
+    private long windowStartMillis;
+
+    public synchronized void setEnabled(boolean on, Clock clock) {
+        if (on && !enabled) {
+            windowStartMillis = clock.nanos() / 1_000_000;
+        }
+        enabled = on;
+    }
+
+    public Reader reader(CollectionEntry collection) {
+        return new Reader(collection);
+    }
+
+    /** Samples the documents that one query examines. It decides once per block, so a scan only counts. Not thread-safe. */
+    public final class Reader {
+        private static final int MAX_BLOCK = 256;
+
+        private final CollectionEntry collection;
+        private @Nullable Reservoirs target;
+        private long weight;
+        private long remaining;
+        private long picked;
+
+        private Reader(CollectionEntry collection) {
+            this.collection = collection;
+        }
+
+        /** Returns its argument. */
+        public RawDocument examined(RawDocument document) {
+            if (remaining == 0) {
+                target = enabled ? reservoirs(collection) : null;
+                weight = target == null ? MAX_BLOCK : target.reads().weight();
+                remaining = Math.min(weight, MAX_BLOCK);
+                picked = target == null ? -1 : KeyReservoir.pick(weight);
+            }
+            if (--remaining == picked && target != null) {
+                add(target.reads(), weight, collection, () -> document);
+            }
+            return document;
+        }
+    }
+
+    /** Records an oplog entry if it is a client's write to the collection with this ident. */
+    public void written(Catalog catalog, int ident, RawDocument header) {
+        CollectionEntry collection = enabled ? catalog.byIdent(ident).orElse(null) : null;
+        Reservoirs reservoirs = collection == null ? null : reservoirs(collection);
+        if (collection == null || reservoirs == null) {
+            return;
+        }
+        long weight = reservoirs.writes().draw();
+        RawCursor documentKey = weight == 0 || header.find("moved") != null ? null : header.find("o2");
+        if (documentKey != null) {
+            add(reservoirs.writes(), weight, collection, () -> nest(documentKey.document()));
+        }
+    }
+
+    /** Turns the dotted names of a document key into nested documents. */
+    private static RawDocument nest(RawDocument documentKey) {
+        BsonDocument nested = new BsonDocument();
+        documentKey.toBson().forEach((path, value) -> {
+            BsonDocument parent = nested;
+            String[] names = path.split("\\.", -1);
+            for (int i = 0; i < names.length - 1; i++) {
+                BsonDocument child =
+                        parent.get(names[i]) instanceof BsonDocument existing ? existing : new BsonDocument();
+                parent.put(names[i], child);
+                parent = child;
+            }
+            parent.put(names[names.length - 1], value);
+        });
+        return RawDocument.of(nested);
+    }
+
+    private static void add(
+            KeyReservoir reservoir, long weight, CollectionEntry collection, Supplier<RawDocument> document) {
+        try {
+            reservoir.add(
+                    RawDocument.of(collection.ownership().orElseThrow().key().boundOf(document.get()))
+                            .compact(),
+                    weight);
+        } catch (RuntimeException invalidKey) {
+            // An exception in the applier would stop the member.
+
+            LOG.debug("Skipped a key sample of {}", collection.namespace(), invalidKey);
+        }
+    }
+
+    private @Nullable Reservoirs reservoirs(CollectionEntry collection) {
+        if (collection.ownership().isEmpty()) {
+            return null;
+        }
+        Map<UUID, Reservoirs> current = open;
+        Reservoirs found = current.get(collection.uuid());
+        return found != null || current.size() >= MAX_COLLECTIONS
+                ? found
+                : current.computeIfAbsent(
+                        collection.uuid(), _ -> new Reservoirs(new KeyReservoir(), new KeyReservoir()));
+    }
+
+    /** Must be called once a second. */
+    public synchronized void tick(Clock clock) {
+        long now = clock.nanos() / 1_000_000;
+        if (now - windowStartMillis < MIN_WINDOW_MILLIS) {
+            return;
+        }
+        Map<UUID, Reservoirs> finished = open;
+        open = new ConcurrentHashMap<>();
+        finished.forEach((collection, reservoirs) -> {
+            keep(collection, false, reservoirs.reads().finish(), now);
+            keep(collection, true, reservoirs.writes().finish(), now);
+        });
+        windowStartMillis = now;
+        history.expire(now);
+    }
+
+    private void keep(UUID collection, boolean write, KeyReservoir.Sample sample, long now) {
+        if (sample.count() > 0) {
+            history.add(new KeyHistory.Window(
+                    collection, write, windowStartMillis, now, sample.count(), KeyHistory.pack(sample.keys())));
+        }
+    }
+
+    /** Returns the command with which routers collect samples. It reports ages, so clock skew does not matter. */
+    public Command<?> command(Clock clock) {
+        return CommandSpec.internal(
+                        KeySamplesRequest.NAME, CommandRequirements.Kind.STATELESS, KeySamplesRequest::parse)
+                .handleRaw((request, _) -> {
+                    long now = clock.nanos() / 1_000_000;
+                    RawBuilder reply = new RawBuilder().put("enabled", enabled).openArray("windows");
+                    int index = 0;
+                    for (KeyHistory.Window window : history.since(now - request.millis())) {
+                        if (request.collection()
+                                .map(window.collection()::equals)
+                                .orElse(true)) {
+                            reply.openDocument(Integer.toString(index++))
+                                    .put("uuid", new BsonBinary(window.collection()))
+                                    .put("write", window.write())
+                                    .put("startAge", now - window.startMillis())
+                                    .put("endAge", now - window.endMillis())
+                                    .put("count", window.count())
+                                    .openArray("keys");
+                            int position = 0;
+                            for (RawDocument key : window.firstKeys(request.maxKeys())) {
+                                reply.put(Integer.toString(position++), key);
+                            }
+                            reply.close().close();
+                        }
+                    }
+                    return reply.close().build();
+                });
+    }
+}

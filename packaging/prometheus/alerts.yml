@@ -1,0 +1,60 @@
+groups:
+  - name: ostraka
+    rules:
+      - alert: OstrakaDown
+        expr: up{job="ostraka"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} cannot be scraped"}
+      - alert: OstrakaNoPrimary
+        expr: max by (job, replica_set) (ostraka_replication_primary) == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.replica_set }} has no primary"}
+      - alert: OstrakaMemberUnreachable
+        expr: max by (job, replica_set) (ostraka_replication_unreachable_members) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.replica_set }} has unreachable members"}
+      - alert: OstrakaReplicationLag
+        expr: ostraka_replication_lag_seconds > 10
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.process }} is behind its primary"}
+      - alert: OstrakaFrequentElections
+        expr: sum by (job, replica_set) (increase(ostraka_elections_won_total[15m])) > 3
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.replica_set }} keeps changing its primary"}
+      - alert: OstrakaSlowWrites
+        expr: histogram_quantile(0.99, rate(ostraka_request_duration_seconds_bucket{kind="writes"}[5m])) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "The write p99 of {{ $labels.process }} is above one second"}
+      - alert: OstrakaMostlyBroadcasts
+        expr: |-
+          (sum by (job) (rate(ostraka_routed_queries_total{command!="insert",target="allShards"}[5m])) > 10)
+          / sum by (job) (rate(ostraka_routed_queries_total{command!="insert"}[5m])) > 0.5
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "Most queries go to every shard; run broadcastQueries"}
+      - alert: OstrakaMigrationsFailing
+        expr: increase(ostraka_migrations_aborted_total[30m]) > 3
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "Migrations from {{ $labels.replica_set }} are aborted; see config.changelog"}
+      - alert: OstrakaWritesStalled
+        expr: ostraka_rocksdb_writes_stalled == 1
+        for: 2m
+        labels: {severity: warning}
+        annotations: {summary: "Compaction cannot keep up on {{ $labels.process }}"}
+      - alert: OstrakaMemoryBudgetExhausted
+        expr: ostraka_memory_budget_waiting_operations > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "Operations wait for memory on {{ $labels.process }}"}
+      - alert: OstrakaDiskAlmostFull
+        expr: ostraka_disk_used_bytes / ostraka_disk_size_bytes > 0.9
+        for: 5m
+        labels: {severity: critical}
+        annotations: {summary: "The disk of {{ $labels.process }} is over 90% full"}

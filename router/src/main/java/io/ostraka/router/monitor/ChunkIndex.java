@@ -1,0 +1,80 @@
+package io.ostraka.router.monitor;
+
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.placement.Chunk;
+import io.ostraka.core.placement.RoutingTable;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
+
+/** A collection's chunks by position. Routing tables hold only encoded bounds, so the few that are shown are fetched. */
+@NullMarked
+final class ChunkIndex {
+    final RoutingTable table;
+    final List<Chunk> chunks;
+    private final List<byte[]> lowerBounds;
+
+    ChunkIndex(RoutingTable table) {
+        this.table = table;
+        chunks = table.chunks();
+        lowerBounds = chunks.stream().map(chunk -> chunk.range().min()).toList();
+    }
+
+    /** Returns the position of the last bound that is not above the key. */
+    static int floor(List<byte[]> bounds, byte[] key) {
+        int found = Collections.binarySearch(bounds, key, Arrays::compareUnsigned);
+        return found >= 0 ? found : Math.max(0, -found - 2);
+    }
+
+    int positionOf(byte[] key) {
+        return floor(lowerBounds, key);
+    }
+
+    /** Returns the first position of each of at most {@code limit} equal groups, followed by the number of chunks. */
+    List<Integer> groups(int limit) {
+        int count = Math.min(limit, chunks.size());
+        return IntStream.rangeClosed(0, count)
+                .mapToObj(group -> (int) ((long) group * chunks.size() / count))
+                .toList();
+    }
+
+    /** Counts the chunks between two positions by shard. */
+    Map<String, Long> owners(int from, int to) {
+        return chunks.subList(from, to).stream()
+                .collect(Collectors.groupingBy(chunk -> chunk.owner().name(), TreeMap::new, Collectors.counting()));
+    }
+
+    /** Fetches the lower bounds at these positions. Throws ConflictingOperationInProgress if a chunk has changed. */
+    IntFunction<BsonDocument> fetchBounds(Collection<Integer> positions, ClusterProbe probe) {
+        Map<Integer, BsonDocument> bounds =
+                new HashMap<>(Map.of(chunks.size(), table.key().highestBound()));
+        List<BsonTimestamp> versions = positions.stream()
+                .filter(position -> position < chunks.size())
+                .map(position -> new BsonTimestamp(chunks.get(position).version()))
+                .toList();
+        for (BsonDocument chunk : probe.find(
+                "chunks",
+                new Document("uuid", new BsonBinary(table.head().uuid()))
+                        .append("lastmod", new Document("$in", versions)))) {
+            bounds.put(positionOf(table.key().encodeBound(chunk.getDocument("min"))), chunk.getDocument("min"));
+        }
+        if (!bounds.keySet().containsAll(positions)) {
+            throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "The chunks of '%s' changed while they were read. Retry the command.", table.namespace());
+        }
+        return position -> Objects.requireNonNull(bounds.get(position));
+    }
+}

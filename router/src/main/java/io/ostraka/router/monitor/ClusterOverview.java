@@ -1,0 +1,180 @@
+package io.ostraka.router.monitor;
+
+import static io.ostraka.router.monitor.Replies.flag;
+import static io.ostraka.router.monitor.Replies.problem;
+import static io.ostraka.router.monitor.Replies.section;
+import static io.ostraka.router.monitor.Replies.text;
+
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
+
+/** Builds the reply of {@code clusterOverview}. It reports what it can reach when shards or config servers are down. Single use. */
+@NullMarked
+final class ClusterOverview {
+    private static final long LOAD_MILLIS = 10_000;
+    private static final int MAX_DIAGNOSED = 5;
+    private static final int MAX_COLLECTIONS = 1_000;
+
+    private final ClusterProbe probe;
+    private final List<Document> problems = new ArrayList<>();
+    private final Document reply = new Document("problems", problems);
+    private final Map<ShardId, Document> shards = new TreeMap<>();
+    private final Map<ShardId, ReplicaSetHealth> health = new TreeMap<>();
+
+    ClusterOverview(ClusterProbe probe) {
+        this.probe = probe;
+    }
+
+    Document build(String self, JumboCounts jumbo) {
+        ReplicaSetHealth config = ReplicaSetHealth.of(probe, ShardId.CONFIG);
+        boolean hasMetadata = config.primary().isPresent();
+        List<ShardId> ids =
+                hasMetadata ? probe.shards() : probe.services.shards().cached();
+        health.put(ShardId.CONFIG, config);
+        for (ReplicaSetHealth set : probe.parallel(ids, id -> ReplicaSetHealth.of(probe, id))) {
+            health.put(set.shard(), set);
+            shards.put(set.shard(), new Document("shard", set.shard().name()).append("members", set.members()));
+        }
+        health.values().forEach(set -> problems.addAll(set.problems()));
+        KeySamples load = KeySamples.collect(probe, ids, Optional.empty(), LOAD_MILLIS, 0);
+        shards.forEach((id, shard) -> addRates(shard, load.ofShard(id)));
+        Set<String> routers = new TreeSet<>(Set.of(self));
+        List<Document> movements = new ArrayList<>(DataMovements.running(probe, health.values()));
+        if (hasMetadata) {
+            routers.addAll(probe.routers());
+            addShardMetadata(movements);
+            addCollections(ids, load, jumbo.get(probe));
+            addBalancer();
+        }
+        return reply.append(
+                        "routers",
+                        probe.parallel(routers, host -> ReplicaSetHealth.member(probe, host, Optional.empty())))
+                .append("configServers", config.members())
+                .append("shards", List.copyOf(shards.values()))
+                .append("movements", movements)
+                .append("unsampledMembers", load.unsampled());
+    }
+
+    private static Document addRates(Document target, KeySamples load) {
+        return target.append("readsPerSecond", load.ofKind(false).perSecond())
+                .append("writesPerSecond", load.ofKind(true).perSecond());
+    }
+
+    private void addShardMetadata(List<Document> movements) {
+        for (BsonDocument stored : probe.find("shards", new Document())) {
+            shards.getOrDefault(new ShardId(text(stored, "_id")), new Document())
+                    .append("zones", stored.getArray("tags", new BsonArray()))
+                    .append("draining", flag(stored, "draining"));
+            if (flag(stored, "draining")) {
+                movements.add(DataMovements.drain(probe, text(stored, "_id")));
+            }
+        }
+        if (shards.isEmpty()) {
+            problems.add(problem(
+                    "noShards",
+                    "The cluster has no shards",
+                    "It cannot store data until you add one.",
+                    "sh.addShard(\"SET/HOST:PORT\")"));
+        }
+    }
+
+    private void addBalancer() {
+        boolean enabled = !text(probe.runOnConfig("admin", new Document("balancerStatus", 1)), "mode")
+                .equals("off");
+        reply.append("balancerEnabled", enabled);
+        if (!enabled) {
+            problems.add(problem(
+                    "balancerOff",
+                    "The balancer is off",
+                    "Data is not rebalanced, zones are not enforced and drains wait.",
+                    "sh.startBalancer()"));
+        }
+    }
+
+    private record CollectionLoad(BsonDocument metadata, KeySamples load) {}
+
+    private void addCollections(List<ShardId> ids, KeySamples total, Map<BsonValue, Long> jumbo) {
+        Map<UUID, List<KeySamples.Window>> windows =
+                total.windows().stream().collect(Collectors.groupingBy(KeySamples.Window::collection));
+        List<CollectionLoad> busiestFirst = probe.shardedCollections().stream()
+                .map(stored -> new CollectionLoad(
+                        stored,
+                        new KeySamples(
+                                total.start(),
+                                total.end(),
+                                windows.getOrDefault(stored.getBinary("uuid").asUuid(), List.of()),
+                                List.of())))
+                .sorted(Comparator.comparingDouble(
+                        collection -> -collection.load().count()))
+                .limit(MAX_COLLECTIONS)
+                .toList();
+        List<Document> collections = new ArrayList<>();
+        // Missing samples would make the other shards look hot.
+        boolean complete = ids.size() > 1
+                && ids.stream()
+                        .allMatch(id -> Objects.requireNonNull(health.get(id))
+                                .primary()
+                                .filter(host -> !total.unsampled().contains(host))
+                                .isPresent());
+        for (CollectionLoad collection : busiestFirst) {
+            Namespace namespace = Namespace.parse(text(collection.metadata(), "_id"));
+            BsonDocument key = section(collection.metadata(), "key");
+            KeySamples load = collection.load();
+            if (complete && collections.size() < MAX_DIAGNOSED && load.count() > 0) {
+                HotSpots.diagnose(probe, probe.table(namespace), ids, LOAD_MILLIS, hot -> quietest(hot, total))
+                        .ifPresent(found -> problems.add(found.append("ns", namespace.toString())));
+            }
+            Long jumboChunks = jumbo.get(collection.metadata().get("uuid"));
+            if (jumboChunks != null) {
+                problems.add(problem(
+                                "jumboChunks",
+                                namespace + " has " + jumboChunks
+                                        + (jumboChunks == 1 ? " jumbo chunk" : " jumbo chunks"),
+                                "One key value holds more than the chunk size, so its chunk cannot be split or balanced. Extend the key.",
+                                HotSpots.refineCommand(namespace, key))
+                        .append("ns", namespace.toString()));
+            }
+            collections.add(addRates(new Document("ns", namespace.toString()).append("key", key), load)
+                    .append(
+                            "byShard",
+                            load.windows().stream()
+                                    .map(KeySamples.Window::shard)
+                                    .distinct()
+                                    .sorted()
+                                    .map(id -> addRates(new Document("shard", id.name()), load.ofShard(id)))
+                                    .toList()));
+        }
+        reply.append("collections", collections);
+    }
+
+    /** Prefers a shard that is not draining and has the same zones, from which the balancer would not move data back. */
+    private ShardId quietest(ShardId hot, KeySamples load) {
+        Object zones = Objects.requireNonNull(shards.get(hot)).get("zones");
+        return shards.entrySet().stream()
+                .filter(shard -> !shard.getKey().equals(hot))
+                .min(Comparator.comparing((Map.Entry<ShardId, Document> shard) ->
+                                shard.getValue().getBoolean("draining", false))
+                        .thenComparing(
+                                shard -> !Objects.equals(zones, shard.getValue().get("zones")))
+                        .thenComparingDouble(
+                                shard -> load.ofShard(shard.getKey()).count()))
+                .orElseThrow()
+                .getKey();
+    }
+}

@@ -1,0 +1,149 @@
+package io.ostraka.router.monitor;
+
+import static io.ostraka.router.monitor.Replies.flag;
+import static io.ostraka.router.monitor.Replies.number;
+import static io.ostraka.router.monitor.Replies.text;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.RoutingTable;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.router.gather.ClusterServices;
+import io.ostraka.router.gather.ShardCursor;
+import io.ostraka.router.routing.Routing;
+import io.ostraka.wire.client.ClusterClient;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.bson.BsonDateTime;
+import org.bson.BsonDocument;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
+
+/** Sends the requests of one monitoring command. A process that failed to reply is not asked again. Thread-safe. */
+@NullMarked
+final class ClusterProbe {
+    private static final long MEMBER_TIMEOUT_MILLIS = 2_000;
+    private static final long CONFIG_TIMEOUT_MILLIS = 5_000;
+
+    final ClusterServices services;
+    final Operation operation;
+    private final ClusterClient client;
+    private final Map<String, String> failures = new ConcurrentHashMap<>();
+
+    ClusterProbe(ClusterServices services, ClusterClient client, Operation operation) {
+        this.services = services;
+        this.client = client;
+        this.operation = operation;
+    }
+
+    Operation limited(long millis) {
+        return operation.task(operation.command(), operation.deadline().atMost(millis));
+    }
+
+    Optional<BsonDocument> call(String host, String database, Document command) {
+        if (failures.containsKey(host)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(
+                    client.run(host, database, RawDocument.of(command.toBsonDocument()), limited(MEMBER_TIMEOUT_MILLIS))
+                            .toBson());
+        } catch (CommandException error) {
+            operation.checkAlive();
+            if (error.code().kind() != ErrorCode.Kind.USER || error.code() == ErrorCode.MAX_TIME_MS_EXPIRED) {
+                failures.put(host, String.valueOf(error.getMessage()));
+            }
+            return Optional.empty();
+        }
+    }
+
+    String failure(String host) {
+        return failures.getOrDefault(host, "The request was rejected");
+    }
+
+    <T, R> List<R> parallel(Collection<T> inputs, Function<T, R> task) {
+        return services.threads()
+                .all(inputs.stream()
+                        .<Callable<R>>map(input -> () -> task.apply(input))
+                        .toList());
+    }
+
+    List<ShardId> shards() {
+        return services.shards().all(limited(CONFIG_TIMEOUT_MILLIS));
+    }
+
+    List<String> hosts(ShardId shard) {
+        return services.shards().get(shard, limited(CONFIG_TIMEOUT_MILLIS)).hosts();
+    }
+
+    Optional<String> primary(ShardId shard) {
+        return parallel(
+                        hosts(shard),
+                        host -> call(host, "admin", new Document("hello", 1))
+                                .filter(hello -> flag(hello, "isWritablePrimary"))
+                                .map(_ -> host))
+                .stream()
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
+    BsonDocument runOnConfig(String database, Document command) {
+        return services.config()
+                .run(database, RawDocument.of(command.toBsonDocument()), true, limited(CONFIG_TIMEOUT_MILLIS))
+                .toBson();
+    }
+
+    List<BsonDocument> find(String collection, Document filter) {
+        return read(new Document("find", collection).append("filter", filter));
+    }
+
+    /** Reads all results of a query on the {@code config} database. */
+    List<BsonDocument> read(Document query) {
+        Operation limited = limited(CONFIG_TIMEOUT_MILLIS);
+        List<BsonDocument> documents = new ArrayList<>();
+        new ShardCursor(
+                        ShardId.CONFIG,
+                        services.config().set(),
+                        services.config().run("config", RawDocument.of(query.toBsonDocument()), true, limited))
+                .forEach(limited, document -> documents.add(document.toBson()));
+        return documents;
+    }
+
+    long count(String collection, Document filter) {
+        return number(runOnConfig("config", new Document("count", collection).append("query", filter)), "n");
+    }
+
+    List<BsonDocument> shardedCollections() {
+        return find("collections", new Document("unsplittable", new Document("$ne", true)));
+    }
+
+    /** Returns the routers that pinged in the last minute. */
+    List<String> routers() {
+        return find(
+                        "mongos",
+                        new Document(
+                                "ping",
+                                new Document(
+                                        "$gt", new BsonDateTime(services.clock().wallMillis() - 60_000))))
+                .stream()
+                .map(router -> text(router, "_id"))
+                .toList();
+    }
+
+    RoutingTable table(Namespace namespace) {
+        Routing routing = services.cache().latest(namespace, limited(CONFIG_TIMEOUT_MILLIS));
+        return routing.table()
+                .filter(_ -> routing.isSharded())
+                .orElseThrow(
+                        () -> ErrorCode.NAMESPACE_NOT_SHARDED.because("Collection '%s' is not sharded", namespace));
+    }
+}

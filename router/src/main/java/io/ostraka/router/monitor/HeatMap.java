@@ -1,0 +1,155 @@
+package io.ostraka.router.monitor;
+
+import static io.ostraka.router.monitor.Replies.range;
+
+import io.ostraka.core.placement.KeyRange;
+import io.ostraka.core.placement.RoutingTable;
+import io.ostraka.core.placement.ShardId;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.bson.BsonDateTime;
+import org.bson.BsonDocument;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
+
+/** Builds the reply of {@code keyHeatMap}: documents per second by key range and time. Single use. */
+@NullMarked
+final class HeatMap {
+    private static final int MAX_ROWS = 30;
+    private static final int MAX_COLUMNS = 60;
+    private static final int KEY_BUDGET = 40_000;
+    private static final int HOTTEST = 5;
+
+    private final ClusterProbe probe;
+    private final ChunkIndex index;
+    private final List<ShardId> shards;
+    private final KeySamples samples;
+    private final List<KeySamples.Access> accesses;
+    private final int columns;
+    private final List<Document> rows = new ArrayList<>();
+    private final List<byte[]> rowBounds = new ArrayList<>();
+
+    HeatMap(ClusterProbe probe, RoutingTable table, long seconds) {
+        this.probe = probe;
+        index = new ChunkIndex(table);
+        shards = probe.shards();
+        samples = KeySamples.collect(probe, shards, Optional.of(table.head().uuid()), seconds * 1_000, KEY_BUDGET);
+        accesses = samples.accesses(table.key());
+        columns = (int) Math.min(MAX_COLUMNS, seconds * 1_000 / KeySamples.WINDOW_MILLIS);
+    }
+
+    Document build() {
+        List<Integer> starts = index.groups(MAX_ROWS);
+        Set<Integer> shown = new HashSet<>(starts);
+        var hottestReads = hottestChunks(false);
+        var hottestWrites = hottestChunks(true);
+        Stream.concat(hottestReads.stream(), hottestWrites.stream())
+                .forEach(chunk -> shown.addAll(List.of(chunk.getKey(), chunk.getKey() + 1)));
+        IntFunction<BsonDocument> bound = index.fetchBounds(shown, probe);
+        NavigableMap<byte[], BsonDocument> distinct = new TreeMap<>(Arrays::compareUnsigned);
+        int parts = MAX_ROWS / index.chunks.size();
+        if (parts > 1) {
+            accesses.forEach(access -> distinct.put(access.key().bytes(), access.value()));
+        }
+        for (int i = 0; i + 1 < starts.size(); i++) {
+            KeyRange keys = index.chunks.get(starts.get(i)).range();
+            addRows(
+                    starts.get(i),
+                    starts.get(i + 1),
+                    bound,
+                    List.copyOf(distinct.subMap(keys.min(), false, keys.max(), false)
+                            .values()),
+                    parts);
+        }
+        return new Document("ns", index.table.namespace().toString())
+                .append("key", index.table.key().pattern())
+                .append("start", new BsonDateTime(samples.start()))
+                .append("end", new BsonDateTime(samples.end()))
+                .append("ranges", rows)
+                .append("reads", describe(false, hottestReads, bound))
+                .append("writes", describe(true, hottestWrites, bound))
+                .append("unsampledMembers", samples.unsampled());
+    }
+
+    /** Adds a group of chunks as one row, or a single chunk as several rows that are split at sampled keys. */
+    private void addRows(int from, int to, IntFunction<BsonDocument> bound, List<BsonDocument> sampled, int maxParts) {
+        int parts = Math.max(1, Math.min(maxParts, sampled.size()));
+        BsonDocument min = bound.apply(from);
+        for (int part = 1; part <= parts; part++) {
+            BsonDocument max = part == parts ? bound.apply(to) : sampled.get(part * sampled.size() / parts);
+            rowBounds.add(index.table.key().encodeBound(min));
+            rows.add(range(min, max)
+                    .append("chunks", (double) (to - from) / parts)
+                    .append("shards", List.copyOf(index.owners(from, to).keySet())));
+            min = max;
+        }
+    }
+
+    private List<KeySamples.Access> accesses(boolean write) {
+        return accesses.stream()
+                .filter(access -> access.window().write() == write)
+                .toList();
+    }
+
+    private List<Map.Entry<Integer, Double>> hottestChunks(boolean write) {
+        return KeySamples.heaviest(
+                accesses(write), access -> index.positionOf(access.key().bytes()), HOTTEST);
+    }
+
+    private Document describe(
+            boolean write, List<Map.Entry<Integer, Double>> hottest, IntFunction<BsonDocument> bound) {
+        double[][] cells = new double[rows.size()][columns];
+        for (KeySamples.Access access : accesses(write)) {
+            spread(
+                    access.window(),
+                    1.0 / access.window().keys().size(),
+                    cells[ChunkIndex.floor(rowBounds, access.key().bytes())]);
+        }
+        KeySamples ofKind = samples.ofKind(write);
+        List<Document> byShard = shards.stream()
+                .map(shard -> {
+                    double[] rates = new double[columns];
+                    ofKind.ofShard(shard).windows().forEach(window -> spread(window, 1, rates));
+                    return new Document("shard", shard.name()).append("perSecond", round(rates));
+                })
+                .toList();
+        List<Document> chunks = hottest.stream()
+                .map(chunk -> range(bound.apply(chunk.getKey()), bound.apply(chunk.getKey() + 1))
+                        .append(
+                                "shard",
+                                index.chunks.get(chunk.getKey()).owner().name())
+                        .append("share", chunk.getValue()))
+                .toList();
+        return new Document("documents", Math.round(ofKind.count()))
+                .append("hottest", chunks)
+                .append("byShard", byShard)
+                .append("perSecond", Arrays.stream(cells).map(HeatMap::round).toList());
+    }
+
+    /** Adds a share of a window to the columns that it overlaps. */
+    private void spread(KeySamples.Window window, double share, double[] rates) {
+        long step = (samples.end() - samples.start()) / columns;
+        for (int column = (int) Math.max(0, (window.start() - samples.start()) / step); column < columns; column++) {
+            long from = samples.start() + column * step;
+            if (from >= window.end()) {
+                break;
+            }
+            rates[column] += share * window.countIn(from, from + step) * 1_000 / (double) step;
+        }
+    }
+
+    private static List<Double> round(double[] rates) {
+        return Arrays.stream(rates)
+                .mapToObj(rate -> Math.rint(rate * 100) / 100)
+                .toList();
+    }
+}

@@ -1,0 +1,181 @@
+package io.ostraka.router.monitor;
+
+import static io.ostraka.router.monitor.Replies.adminCommand;
+import static io.ostraka.router.monitor.Replies.label;
+import static io.ostraka.router.monitor.Replies.problem;
+
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.RoutingTable;
+import io.ostraka.core.placement.ShardId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
+
+/** Finds a collection whose reads or writes concentrate on one shard, and explains why. */
+@NullMarked
+final class HotSpots {
+    private static final double MIN_PER_SECOND = 20;
+    private static final int KEY_BUDGET = 5_000;
+    private static final int MIN_PERIODS = 3;
+    private static final long MIN_DURATION_MILLIS = 7_000;
+
+    private HotSpots() {}
+
+    /** Returns the shard with at least twice its even share of the load, or 80% of it. */
+    private static Optional<ShardId> hotShard(KeySamples load, List<ShardId> shards) {
+
+        double threshold = load.count() * Math.min(0.8, 2.0 / shards.size());
+        return shards.stream()
+                .max(Comparator.comparingDouble(shard -> load.ofShard(shard).count()))
+                .filter(shard -> load.ofShard(shard).count() >= threshold);
+    }
+
+    /** Returns the problem, if any. {@code quietest} is the shard to which load could move. */
+    static Optional<Document> diagnose(
+            ClusterProbe probe,
+            RoutingTable table,
+            List<ShardId> shards,
+            long millis,
+            Function<ShardId, ShardId> quietest) {
+        KeySamples samples =
+                KeySamples.collect(probe, shards, Optional.of(table.head().uuid()), millis, KEY_BUDGET);
+        for (boolean write : List.of(true, false)) {
+            KeySamples load = samples.ofKind(write);
+            List<KeySamples.Access> accesses = load.accesses(table.key());
+            if (!isSustained(load)) {
+                continue;
+            }
+            Optional<ShardId> hot = hotShard(load, shards);
+            String title = hot.map(shard -> String.format(
+                            Locale.ROOT,
+                            "%s takes %.0f%% of the %s %s",
+                            shard,
+                            100 * load.ofShard(shard).count() / load.count(),
+                            write ? "writes to" : "reads of",
+                            table.namespace()))
+                    .orElse("One shard at a time takes the writes to " + table.namespace());
+            if (write && !table.key().isHashed(0) && isMonotonic(accesses)) {
+                String field = table.key().fields().getFirst();
+                return Optional.of(problem(
+                        "monotonicKey",
+                        title,
+                        "The values of '" + field
+                                + "' are monotonic, so writes go to one chunk. Hashing spreads them, but broadcasts range queries. The shard key report compares other keys.",
+                        adminCommand(new Document(
+                                        "reshardCollection", table.namespace().toString())
+                                .append("key", new Document(field, "hashed")))));
+            }
+            List<KeySamples.Access> onHot = accesses.stream()
+                    .filter(access ->
+                            hot.equals(Optional.of(table.ownerOf(access.key().bytes()))))
+                    .toList();
+            if (onHot.size() * 2L
+                    > accesses.stream()
+                            .filter(access ->
+                                    hot.equals(Optional.of(access.window().shard())))
+                            .count()) {
+                return Optional.of(explain(table, title, onHot, quietest.apply(hot.orElseThrow())));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static Document explain(
+            RoutingTable table, String title, List<KeySamples.Access> accesses, ShardId recipient) {
+        Map.Entry<BsonDocument, Double> top =
+                KeySamples.heaviest(accesses, KeySamples.Access::value, 1).getFirst();
+        if (top.getValue() > 0.5) {
+            return problem(
+                    "hotValue",
+                    title,
+                    String.format(
+                            Locale.ROOT,
+                            "The key value %s is %.0f%% of that load, and a chunk cannot be split within one value. A longer key helps if the value has many documents.",
+                            label(top.getKey()),
+                            100 * top.getValue()),
+                    refineCommand(table.namespace(), table.key().pattern()));
+        }
+        BsonDocument median = quantile(accesses, 0.5).value();
+        return problem(
+                "hotRange",
+                title,
+                "The busiest key ranges are on one shard, and the balancer evens out data size, not load. Move the range that starts at their median.",
+                adminCommand(new Document("moveRange", table.namespace().toString())
+                        .append("min", median)
+                        .append("toShard", recipient.name())));
+    }
+
+    /** Returns the commands that extend a key by {@code _id}, or the report command if the key already has it. */
+    static String refineCommand(Namespace namespace, BsonDocument pattern) {
+        if (pattern.containsKey("_id")) {
+            return adminCommand(new Document("shardKeyReport", namespace.toString()));
+        }
+        BsonDocument longer = pattern.clone().append("_id", new BsonInt32(1));
+        return "db.getSiblingDB(" + quote(namespace.database()) + ").getCollection(" + quote(namespace.collection())
+                + ").createIndex(" + longer.toJson() + ");\n"
+                + adminCommand(new Document("refineCollectionShardKey", namespace.toString()).append("key", longer));
+    }
+
+    private static String quote(String name) {
+        return label(new BsonDocument("", new BsonString(name)));
+    }
+
+    /** Whether the middle half of the keys moves past itself, in one direction, from each period to the next. */
+    private static boolean isMonotonic(List<KeySamples.Access> accesses) {
+        long first = accesses.stream()
+                .mapToLong(access -> access.window().start())
+                .min()
+                .orElse(0);
+        long last = accesses.stream()
+                .mapToLong(access -> access.window().start())
+                .max()
+                .orElse(0);
+        List<List<KeySamples.Access>> periods = List.copyOf(accesses.stream()
+                .collect(Collectors.groupingBy(
+                        access -> (access.window().start() - first) * MIN_PERIODS / (last - first + 1),
+                        TreeMap::new,
+                        Collectors.toList()))
+                .values());
+        return periods.size() == MIN_PERIODS && (ascends(periods) || ascends(periods.reversed()));
+    }
+
+    private static boolean ascends(List<List<KeySamples.Access>> periods) {
+        return IntStream.range(1, periods.size())
+                .allMatch(i -> quantile(periods.get(i - 1), 0.75)
+                                .key()
+                                .compareTo(quantile(periods.get(i), 0.25).key())
+                        < 0);
+    }
+
+    private static KeySamples.Access quantile(List<KeySamples.Access> accesses, double share) {
+        double remaining =
+                share * accesses.stream().mapToDouble(KeySamples.Access::weight).sum();
+        List<KeySamples.Access> sorted = accesses.stream()
+                .sorted(Comparator.comparing(KeySamples.Access::key))
+                .toList();
+        for (KeySamples.Access access : sorted) {
+            remaining -= access.weight();
+            if (remaining <= 0) {
+                return access;
+            }
+        }
+        return sorted.getLast();
+    }
+
+    /** A short burst is no hot spot, and does not show whether the keys are monotonic. */
+    private static boolean isSustained(KeySamples load) {
+        var starts = load.windows().stream().mapToLong(KeySamples.Window::start).summaryStatistics();
+        return load.perSecond() >= MIN_PER_SECOND && starts.getMax() - starts.getMin() > MIN_DURATION_MILLIS;
+    }
+}

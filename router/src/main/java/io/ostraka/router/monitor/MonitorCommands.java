@@ -1,0 +1,154 @@
+package io.ostraka.router.monitor;
+
+import static io.ostraka.router.monitor.Replies.adminCommand;
+import static io.ostraka.router.monitor.Replies.list;
+import static io.ostraka.router.monitor.Replies.number;
+import static io.ostraka.router.monitor.Replies.text;
+
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.DiagnosticSpecs;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.router.gather.ClusterServices;
+import io.ostraka.wire.client.ClusterClient;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
+
+/** Implements {@code clusterOverview}, {@code chunkMap}, {@code keyHeatMap} and {@code broadcastQueries}. */
+@NullMarked
+public final class MonitorCommands {
+    private static final int MAX_ATTEMPTS = 5;
+    private static final int MAX_SHAPES = 50;
+    private static final long MIN_SECONDS = 10;
+    private static final long DEFAULT_SECONDS = 60;
+    private static final long MAX_SECONDS = 3_600;
+
+    private record ChunkMapRequest(Namespace namespace, Optional<Boolean> sizes) {
+        static ChunkMapRequest parse(Fields fields) {
+            return new ChunkMapRequest(
+                    Namespace.parse(fields.ownString()), fields.value("sizes").map(_ -> fields.bool("sizes", false)));
+        }
+    }
+
+    private record HeatMapRequest(Namespace namespace, long seconds) {
+        static HeatMapRequest parse(Fields fields) {
+            long seconds = fields.wholeNumber("seconds", DEFAULT_SECONDS);
+            if (seconds < MIN_SECONDS || seconds > MAX_SECONDS) {
+                throw ErrorCode.BAD_VALUE.because(
+                        "keyHeatMap: seconds must be from %d to %d, not %d", MIN_SECONDS, MAX_SECONDS, seconds);
+            }
+            return new HeatMapRequest(Namespace.parse(fields.ownString()), seconds);
+        }
+    }
+
+    private final ClusterServices services;
+    private final ClusterClient client;
+    private final String host;
+    private final JumboCounts jumbo = new JumboCounts();
+
+    public MonitorCommands(ClusterServices services, ClusterClient client, String host) {
+        this.services = services;
+        this.client = client;
+        this.host = host;
+    }
+
+    public List<Command<?>> all() {
+        return List.of(
+                command(
+                        DiagnosticSpecs.CLUSTER_OVERVIEW.withParser(Fields::own),
+                        (_, probe) -> new ClusterOverview(probe).build(host, jumbo)),
+                command(
+                        DiagnosticSpecs.CHUNK_MAP.withParser(ChunkMapRequest::parse),
+                        (request, probe) ->
+                                new ChunkMap(probe, probe.table(request.namespace())).build(request.sizes())),
+                command(
+                        DiagnosticSpecs.KEY_HEAT_MAP.withParser(HeatMapRequest::parse),
+                        (request, probe) ->
+                                new HeatMap(probe, probe.table(request.namespace()), request.seconds()).build()),
+                command(
+                        DiagnosticSpecs.BROADCAST_QUERIES.withParser(fields -> fields.bool("local", false)),
+                        this::broadcasts));
+    }
+
+    /** Retries when the metadata changes between two reads. */
+    private <R> Command<R> command(CommandSpec<R> spec, BiFunction<R, ClusterProbe, Document> handler) {
+        return spec.handle((request, operation) -> {
+            ClusterProbe probe = new ClusterProbe(services, client, operation);
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    return handler.apply(request, probe).toBsonDocument();
+                } catch (CommandException error) {
+                    if (attempt == MAX_ATTEMPTS
+                            || (error.code() != ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS
+                                    && error.code() != ErrorCode.NAMESPACE_NOT_SHARDED)) {
+                        throw error;
+                    }
+                }
+            }
+        });
+    }
+
+    private Document broadcasts(boolean local, ClusterProbe probe) {
+        List<BsonDocument> shapes = new ArrayList<>(
+                services.gather().broadcasts().shapes().recent(services.clock().nanos()));
+        if (local) {
+            return new Document("shapes", shapes);
+        }
+        List<String> others =
+                probe.routers().stream().filter(router -> !router.equals(host)).toList();
+        probe.parallel(
+                        others,
+                        router ->
+                                probe.call(router, "admin", new Document("broadcastQueries", 1).append("local", true)))
+                .forEach(reply -> reply.ifPresent(found -> shapes.addAll(list(found, "shapes"))));
+        Map<String, BsonDocument> collections = probe.shardedCollections().stream()
+                .collect(Collectors.toMap(stored -> text(stored, "_id"), stored -> stored));
+        Map<List<String>, BsonDocument> merged = new HashMap<>();
+        for (BsonDocument shape : shapes) {
+            BsonDocument collection = collections.get(text(shape, "ns"));
+            // Shapes from before a change of the shard key no longer apply.
+            if (collection != null && Objects.equals(shape.remove("timestamp"), collection.get("timestamp"))) {
+                shape.append(
+                                "remedy",
+                                new BsonString(
+                                        text(shape, "filter").equals("{}")
+                                                ? "No shard key can target an empty filter. Add a condition, or run the query less often."
+                                                : "If the query cannot change, compare other shard keys."))
+                        .append(
+                                "remedyCommand",
+                                new BsonString(adminCommand(new Document("shardKeyReport", text(shape, "ns")))));
+                merged.merge(
+                        List.of(text(shape, "ns"), text(shape, "command"), text(shape, "filter")),
+                        shape,
+                        MonitorCommands::sum);
+            }
+        }
+        return new Document(
+                "shapes",
+                merged.values().stream()
+                        .sorted(Comparator.comparingLong(shape -> -number(shape, "totalMicros")))
+                        .limit(MAX_SHAPES)
+                        .toList());
+    }
+
+    private static BsonDocument sum(BsonDocument first, BsonDocument second) {
+        List.of("count", "totalMicros")
+                .forEach(name -> first.put(name, new BsonInt64(number(first, name) + number(second, name))));
+        return first;
+    }
+}

@@ -1,0 +1,101 @@
+package io.ostraka.router.monitor;
+
+import static io.ostraka.router.monitor.Replies.flag;
+import static io.ostraka.router.monitor.Replies.list;
+import static io.ostraka.router.monitor.Replies.number;
+import static io.ostraka.router.monitor.Replies.problem;
+import static io.ostraka.router.monitor.Replies.section;
+import static io.ostraka.router.monitor.Replies.text;
+
+import io.ostraka.core.placement.ShardId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.bson.BsonDateTime;
+import org.bson.BsonDocument;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
+
+/** The members of a shard or of the config servers, as a router reaches them. */
+@NullMarked
+record ReplicaSetHealth(ShardId shard, Optional<String> primary, List<Document> members) {
+    private static final long MAX_LAG_SECONDS = 10;
+
+    static ReplicaSetHealth of(ClusterProbe probe, ShardId shard) {
+        Optional<String> primary = probe.primary(shard);
+        Set<String> hosts = new TreeSet<>(probe.hosts(shard));
+        // Connection strings omit hidden members.
+        primary.flatMap(host -> probe.call(host, "admin", new Document("replSetGetConfig", 1)))
+                .ifPresent(reply -> list(section(reply, "config"), "members").stream()
+                        .filter(member -> flag(member, "hidden"))
+                        .forEach(member -> hosts.add(text(member, "host"))));
+        Optional<Long> latest = primary.flatMap(host -> probe.call(host, "admin", new Document("hello", 1)))
+                .map(ReplicaSetHealth::lastWrite);
+        return new ReplicaSetHealth(shard, primary, probe.parallel(hosts, host -> member(probe, host, latest)));
+    }
+
+    /** Describes a member or router. */
+    static Document member(ClusterProbe probe, String host, Optional<Long> primaryWriteMillis) {
+        Document member = new Document("host", host);
+        Optional<BsonDocument> reply = probe.call(host, "admin", new Document("serverStatus", 1).append("metrics", 0));
+        if (reply.isEmpty()) {
+            return member.append("state", "DOWN").append("error", probe.failure(host));
+        }
+        BsonDocument status = reply.get();
+        BsonDocument repl = section(status, "repl");
+        String state = repl.isEmpty()
+                ? "ROUTER"
+                : flag(repl, "isWritablePrimary") ? "PRIMARY" : flag(repl, "secondary") ? "SECONDARY" : "RECOVERING";
+        if (flag(repl, "secondary")) {
+            primaryWriteMillis.ifPresent(latest ->
+                    member.append("lagSeconds", Math.max(0, latest - lastWrite(repl)) / 1_000));
+        }
+        BsonDocument latencies = section(status, "opLatencies");
+        return member.append("state", state)
+                .append("uptimeMillis", number(status, "uptimeMillis"))
+                .append("version", text(section(status, "ostraka"), "version"))
+                .append(
+                        "requests",
+                        number(section(latencies, "reads"), "ops") + number(section(latencies, "writes"), "ops"));
+    }
+
+    private static long lastWrite(BsonDocument hello) {
+        return section(hello, "lastWrite")
+                .getDateTime("lastWriteDate", new BsonDateTime(0))
+                .getValue();
+    }
+
+    List<Document> problems() {
+        List<Document> problems = new ArrayList<>();
+        List<String> down = members.stream()
+                .filter(member -> member.containsKey("error"))
+                .map(member -> member.getString("host"))
+                .toList();
+        String restart =
+                "// On the member's host, check its log and start mongod with its usual options. Then, on the member:\nrs.status()";
+        if (primary.isEmpty()) {
+            problems.add(problem(
+                    "noPrimary",
+                    shard + " has no primary",
+                    "Its writes fail until a majority of its members elects one."
+                            + (down.isEmpty() ? "" : " Unreachable: " + String.join(", ", down) + "."),
+                    down.isEmpty() ? "rs.status() // on a member" : restart));
+        } else if (!down.isEmpty()) {
+            problems.add(problem(
+                    "memberDown",
+                    shard + " has unreachable members",
+                    String.join(", ", down) + " did not reply. The replica set still has a primary.",
+                    restart));
+        }
+        members.stream()
+                .filter(member -> member.get("lagSeconds", 0L) > MAX_LAG_SECONDS)
+                .forEach(member -> problems.add(problem(
+                        "replicationLag",
+                        member.getString("host") + " is " + member.get("lagSeconds") + " s behind its primary",
+                        "Check its disk and network. Maintenance mode keeps readers away until you turn it off again.",
+                        "db.adminCommand({replSetMaintenance: true}) // on the member")));
+        return problems;
+    }
+}
