@@ -1,14 +1,15 @@
 package io.ostraka.bench;
 
+import io.ostraka.bench.compare.CompareCommand;
 import io.ostraka.bench.floor.RocksFloor;
 import io.ostraka.bench.lab.LabBench;
-import io.ostraka.bench.lab.SamplingBench;
 import io.ostraka.bench.load.LoadCommand;
 import io.ostraka.bench.micro.RoutingMemory;
 import io.ostraka.bench.moves.DrainBench;
 import io.ostraka.bench.moves.MovesBench;
 import io.ostraka.bench.moves.ReshardBench;
 import io.ostraka.bench.processes.HedgingBench;
+import io.ostraka.bench.processes.SamplingBench;
 import io.ostraka.bench.processes.SecurityBench;
 import io.ostraka.bench.processes.TransactionBench;
 import io.ostraka.bench.replication.ReplicationBench;
@@ -21,6 +22,9 @@ import java.util.Arrays;
 public final class Main {
     private static final String HELP = """
             Usage: ostraka bench load [OPTION ...]      load over the official Java driver; --help lists the options
+                   ostraka bench compare DIR [SHAPE [ORDERS [PATTERN]]]  40 workloads beside the MongoDB in DIR; SHAPE is member, replicas or shards
+                   ostraka bench concurrent DIR [SHAPE [ORDERS [WARM_UP]]]  single operations from 16 threads beside MongoDB
+                   ostraka bench rebalance DIR [shards ORDERS]  migration and resharding beside MongoDB
                    ostraka bench rocks [SECONDS]        RocksDB alone: the limit of the storage
                    ostraka bench replication [SECONDS]  inserts in one process: one member, one on Raft, three
                    ostraka bench reshard [MB]           a collection gets another key and back, under a writer
@@ -32,7 +36,7 @@ public final class Main {
                    ostraka bench streams [INSERTS]      how soon change streams tell of a write
                    ostraka bench lab [DOCUMENTS]        the shard key lab ranks 20 keys
                    ostraka bench lab-file [MB]          the lab streams a large file in a 1 GB heap
-                   ostraka bench sampling [PAIRS [node|cluster]]  point reads with and without query sampling
+                   ostraka bench sampling [PAIRS]       the cost of query sampling and key sampling
                    ostraka bench micro [JMH OPTION ...] JMH over the hot parts; -l lists them
                    ostraka bench routing-memory         heap of a routing table of a million chunks
                    ostraka bench scale                  a million chunks on a thousand shards: loads, refreshes, plans
@@ -56,13 +60,12 @@ public final class Main {
             case "routing-memory" -> RoutingMemory.run();
             case "transactions" -> TransactionBench.run(Arrays.asList(rest));
             case "security" -> SecurityBench.run(Arrays.stream(rest).findFirst().map(Path::of));
+            case "compare", "concurrent", "rebalance" -> CompareCommand.run(what, Arrays.asList(rest));
             case "hedging" -> HedgingBench.run();
             case "scale" -> ScaleBench.run();
             case "lab" -> LabBench.candidates(rest.length == 0 ? 100_000 : Integer.parseInt(rest[0]));
             case "lab-file" -> LabBench.largeFile(rest.length == 0 ? 10_240 : Integer.parseInt(rest[0]));
-            case "sampling" ->
-                SamplingBench.run(
-                        rest.length == 0 ? 16 : Integer.parseInt(rest[0]), rest.length < 2 ? "node" : rest[1]);
+            case "sampling" -> SamplingBench.run(Arrays.asList(rest));
             default -> System.out.print(HELP);
         }
     }

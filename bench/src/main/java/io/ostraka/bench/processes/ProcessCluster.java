@@ -34,7 +34,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     /** Starts the processes and returns a client of the router. */
-    MongoClient start(int shards, int members, String... shardOptions) throws IOException {
+    public MongoClient start(int shards, int members, String... shardOptions) throws IOException {
         String config = startReplicaSet("cfg", 1, List.of("--configsvr"));
         shardMembers.clear();
         MongoClient router = connect(spawn("mongos", List.of("--configdb", config)) + "/?");
@@ -53,8 +53,26 @@ public final class ProcessCluster implements AutoCloseable {
         return router;
     }
 
-    List<MongoClient> shardMembers() {
+    public List<MongoClient> shardMembers() {
         return shardMembers;
+    }
+
+    /** Starts an unsharded replica set and returns its client. */
+    public MongoClient startUnsharded(int members, String... options) throws IOException {
+        var _ = startReplicaSet("rs", members, List.of(options));
+        return clients.getLast();
+    }
+
+    /** Returns the sum of the processes' peak resident memory. Linux only. */
+    public long peakResidentMegabytes() throws IOException {
+        long kilobytes = 0;
+        for (Process process : processes) {
+            kilobytes += Files.readAllLines(Path.of("/proc", Long.toString(process.pid()), "status")).stream()
+                    .filter(line -> line.startsWith("VmHWM:"))
+                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+                    .sum();
+        }
+        return kilobytes >> 10;
     }
 
     public long cpuNanos() {
@@ -64,7 +82,7 @@ public final class ProcessCluster implements AutoCloseable {
                 .sum();
     }
 
-    static Document admin(MongoClient client, String command) {
+    public static Document admin(MongoClient client, String command) {
         return client.getDatabase("admin").runCommand(Document.parse(command));
     }
 
@@ -128,5 +146,9 @@ public final class ProcessCluster implements AutoCloseable {
 
     public Path directory() {
         return directory;
+    }
+
+    public MongoClient configServer() {
+        return clients.getFirst();
     }
 }

@@ -26,8 +26,8 @@ import org.jspecify.annotations.NullMarked;
 /** Measures what access control and TLS cost a point read on a standalone server. It needs {@code openssl}. */
 @NullMarked
 public final class SecurityBench {
-    private static final int ROUNDS = 60;
-    private static final int READS = 1_000;
+    private static final int ROUNDS = 600;
+    private static final int READS = 100;
     private static final int WARM_UP_READS = 120_000;
 
     private SecurityBench() {}

@@ -1,0 +1,187 @@
+package io.ostraka.bench.compare;
+
+import com.mongodb.client.model.IndexOptions;
+import io.ostraka.bench.processes.ProcessCluster;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.bson.Document;
+import org.bson.RawBsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** Times single-client workloads in alternating rounds and prints MongoDB's time divided by Ostraka's. */
+@NullMarked
+final class Comparison {
+    static final int WRITE_ROUNDS = 10;
+    private static final int READ_ROUNDS = 5;
+    private static final long WARM_UP_NANOS = 1_500_000_000L;
+    /** Every workload but deleteMany, on which the next one depends, stops repeating after this long. */
+    private static final long ENOUGH_NANOS = 4_000_000_000L;
+
+    private static final int LOAD_BATCH = 5_000;
+
+    private final Deployment ours;
+    private final Deployment theirs;
+    private final List<Double> ratios = new ArrayList<>();
+
+    Comparison(Deployment ours, Deployment theirs) {
+        this.ours = ours;
+        this.theirs = theirs;
+    }
+
+    void run(int size, Predicate<String> selected) {
+        report("unordered load", load(ours, size), load(theirs, size));
+        List.of(ours, theirs).forEach(on -> loadOthers(on, size));
+        Stream.of(ReadWorkloads.finds(size), ReadWorkloads.pipelines(), WriteWorkloads.all(size))
+                .flatMap(List::stream)
+                .filter(workload -> selected.test(workload.name()))
+                .forEach(this::compare);
+        checkEqual(
+                "stored orders",
+                Workload.checksum(ours.orders().find(), false),
+                Workload.checksum(theirs.orders().find(), false));
+        System.out.printf(
+                Locale.ROOT,
+                "Geometric mean of %d workloads: %.2f; lowest: %.2f%n",
+                ratios.size(),
+                Math.exp(ratios.stream().mapToDouble(Math::log).average().orElseThrow()),
+                Collections.min(ratios));
+    }
+
+    /** Loads one side at a time, so that its background work does not slow the other. */
+    private static long load(Deployment on, int size) {
+        on.createOrders("warmUp", "customer");
+        List<RawBsonDocument> sample = Orders.range(0, 50_000, id -> Orders.order(id, size));
+        var _ = on.insert("warmUp", sample);
+        on.collection("warmUp").drop();
+        on.createOrders("orders", "customer");
+        return fill(on, "orders", size, id -> Orders.order(id, size));
+    }
+
+    /** Inserts documents and returns the nanoseconds spent waiting for the server. */
+    static long fill(Deployment on, String collection, int count, IntFunction<RawBsonDocument> generator) {
+        long nanos = 0;
+        for (int from = 0; from < count; from += LOAD_BATCH) {
+            List<RawBsonDocument> batch = Orders.range(from, Math.min(LOAD_BATCH, count - from), generator);
+            long start = System.nanoTime();
+            checkEqual("load", on.insert(collection, batch), batch.size());
+            nanos += System.nanoTime() - start;
+        }
+        return nanos;
+    }
+
+    private static void loadOthers(Deployment on, int size) {
+        on.run("{create: 'readings', timeseries: {timeField: 'at', metaField: 'sensor'}}");
+        on.run("{create: 'log', capped: true, size: 100000}");
+        on.run("{create: 'summaries', viewOn: 'orders', pipeline: [{$project: {total: 1, lines: {$size: '$items'}}}]}");
+        on.collection("counters").createIndex(new Document("name", 1), new IndexOptions().unique(true));
+        on.collection("jobs").createIndex(new Document("at", 1));
+        var _ = fill(on, "customers", size / Orders.PER_CUSTOMER, Orders::customer);
+        var _ = fill(on, "readings", size / 5, Orders::reading);
+        on.collection("customers").createIndex(new Document("about", "text"));
+        on.collection("customers").createIndex(new Document("home", "2dsphere"));
+    }
+
+    private void compare(Workload workload) {
+        boolean write = workload.kind() == Workload.Kind.WRITE;
+        long start = System.nanoTime();
+        // Only Ostraka has a JIT compiler to wait for. Both sides also discard their early rounds.
+        for (int round = -1; !write && System.nanoTime() - start < WARM_UP_NANOS; round--) {
+            var _ = workload.rounds().apply(round).apply(ours);
+        }
+        List<Long> our = new ArrayList<>();
+        List<Long> their = new ArrayList<>();
+        List<Long> classic = new ArrayList<>();
+        for (int round = 0; round < (write ? WRITE_ROUNDS : READ_ROUNDS); round++) {
+            Function<Deployment, Object> job = workload.rounds().apply(round);
+            Object answer = time(workload, job, ours, our);
+            checkEqual(workload.name(), answer, time(workload, job, theirs, their));
+            if (workload.kind() == Workload.Kind.AGGREGATE) {
+                theirs.useClassicEngine(true);
+                checkEqual(workload.name(), answer, time(workload, job, theirs, classic));
+                theirs.useClassicEngine(false);
+            }
+            if (round > 0
+                    && System.nanoTime() - start > ENOUGH_NANOS
+                    && !workload.name().equals("deleteMany")) {
+                break;
+            }
+        }
+        report(workload.name(), typical(our), Math.min(typical(their), typical(classic.isEmpty() ? their : classic)));
+    }
+
+    private static Object time(Workload workload, Function<Deployment, Object> job, Deployment on, List<Long> times) {
+        long start = System.nanoTime();
+        Object answer = job.apply(on);
+        times.add(System.nanoTime() - start);
+        workload.cleanUp().accept(on);
+        return answer;
+    }
+
+    /** Returns the median of the later half of the rounds. */
+    private static long typical(List<Long> times) {
+        List<Long> later = times.stream().skip(times.size() / 2).sorted().toList();
+        return later.get(later.size() / 2);
+    }
+
+    static void checkEqual(String name, Object one, Object other) {
+        if (!one.equals(other)) {
+            throw new IllegalStateException("The answers to '" + name + "' differ: " + one + " and " + other);
+        }
+    }
+
+    void report(String name, long ourNanos, long theirNanos) {
+        ratios.add((double) theirNanos / ourNanos);
+        System.out.printf(
+                Locale.ROOT,
+                "%-36s %9.1f ms against %9.1f ms %6.2f%n",
+                name,
+                ourNanos / 1e6,
+                theirNanos / 1e6,
+                ratios.getLast());
+    }
+
+    /** Moves a collection's only chunk around the shards, then reshards it. */
+    void moveData(int size) {
+        for (Deployment on : List.of(ours, theirs)) {
+            on.client()
+                    .getDatabase("config")
+                    .getCollection("settings")
+                    .insertOne(Document.parse("{_id: 'chunksize', value: 1024}"));
+            on.admin("{shardCollection: 'bench.orders', key: {_id: 1}}");
+            on.orders().createIndex(new Document("customer", 1));
+            var _ = fill(on, "orders", size, id -> Orders.order(id, size));
+        }
+        for (int move = 1; move <= 6; move++) {
+            command(
+                    "migration and cleanup " + move,
+                    "{moveRange: 'bench.orders', min: {_id: {$minKey: 1}}, max: {_id: {$maxKey: 1}}, waitForDelete: true, toShard: 'shard"
+                            + move % 3 + "'}");
+        }
+        // By default MongoDB makes resharding last at least five minutes.
+        ProcessCluster.admin(
+                theirs.processes().configServer(), "{setParameter: 1, reshardingMinimumOperationDurationMillis: 0}");
+        for (String field : List.of("customer", "_id", "number")) {
+            command(
+                    "resharding by " + field,
+                    "{reshardCollection: 'bench.orders', numInitialChunks: 3, key: {" + field + ": 'hashed'}}");
+        }
+        checkEqual(
+                "moved orders",
+                Workload.checksum(ours.orders().find(), false),
+                Workload.checksum(theirs.orders().find(), false));
+    }
+
+    private void command(String name, String command) {
+        long start = System.nanoTime();
+        ours.admin(command);
+        long middle = System.nanoTime();
+        theirs.admin(command);
+        report(name, middle - start, System.nanoTime() - middle);
+    }
+}

@@ -1,0 +1,157 @@
+package io.ostraka.bench.compare;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
+import org.bson.BsonInt32;
+import org.bson.Document;
+import org.bson.RawBsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** Compares the throughput and p99 of single operations from 16 threads, just after startup and when warm. */
+@NullMarked
+final class ConcurrentComparison {
+    private static final int THREADS = 16;
+    private static final int ROUNDS = 3;
+
+    private enum Action {
+        FIND,
+        INSERT_ONE,
+        INCREMENT,
+        INSERT_100
+    }
+
+    private record Result(double perSecond, double p99Millis) {}
+
+    private final Deployment on;
+    private final int size;
+    private final AtomicInteger inserted = new AtomicInteger();
+    private final SplittableRandom seeds = new SplittableRandom(1);
+    private final List<RawBsonDocument> templates;
+
+    private ConcurrentComparison(Deployment on, int size) {
+        this.on = on;
+        this.size = size;
+        templates = Orders.range(0, 10_000, id -> Orders.order(id, size));
+        on.createOrders("orders", "_id");
+        on.createOrders("inserted", "_id");
+        var _ = Comparison.fill(on, "orders", size, id -> Orders.order(id, size));
+    }
+
+    static void run(Deployment ostraka, Deployment mongodb, int size, int warmUpSeconds) {
+        ConcurrentComparison theirs = new ConcurrentComparison(mongodb, size);
+        // This also warms up the client, which would otherwise slow whichever side runs first.
+        for (Action action : Action.values()) {
+            var _ = theirs.measure(action, 2_000);
+        }
+        ConcurrentComparison ours = new ConcurrentComparison(ostraka, size);
+        for (Action action : Action.values()) {
+            print(action + ", first 10 s", ours.measure(action, 2_500), theirs.measure(action, 2_500));
+        }
+        for (int pass = 0; pass < warmUpSeconds / 3; pass++) {
+            for (Action action : List.of(Action.FIND, Action.INSERT_ONE, Action.INCREMENT)) {
+                var _ = ours.measure(action, 1_000);
+            }
+        }
+        for (Action action : Action.values()) {
+            List<Result> our = new ArrayList<>();
+            List<Result> their = new ArrayList<>();
+            for (int round = 0; round < ROUNDS; round++) {
+                our.add(ours.measure(action, 1_200));
+                their.add(theirs.measure(action, 1_200));
+            }
+            List.of(our, their).forEach(results -> results.sort(Comparator.comparingDouble(Result::perSecond)));
+            print(action + ", warm", our.get(ROUNDS / 2), their.get(ROUNDS / 2));
+        }
+        List.of(ours, theirs)
+                .forEach(side -> Comparison.checkEqual(
+                        "inserts", side.on.collection("inserted").countDocuments(), side.inserted.longValue()));
+    }
+
+    private static void print(String name, Result ours, Result theirs) {
+        System.out.printf(
+                Locale.ROOT,
+                "%-24s %7.0f/s against %7.0f/s %5.2f; p99 %6.1f against %6.1f ms%n",
+                name,
+                ours.perSecond(),
+                theirs.perSecond(),
+                ours.perSecond() / theirs.perSecond(),
+                ours.p99Millis(),
+                theirs.p99Millis());
+    }
+
+    private Result measure(Action action, long millis) {
+        long start = System.nanoTime();
+        List<CompletableFuture<LongStream>> threads = seeds.splits(THREADS)
+                .map(random -> CompletableFuture.supplyAsync(
+                        () -> {
+                            LongStream.Builder times = LongStream.builder();
+                            for (long now = System.nanoTime();
+                                    now - start < millis * 1_000_000;
+                                    now = System.nanoTime()) {
+                                perform(action, random);
+                                times.add(System.nanoTime() - now);
+                            }
+                            return times.build();
+                        },
+                        Thread.ofPlatform()::start))
+                .toList();
+        long[] times = threads.stream().flatMapToLong(CompletableFuture::join).toArray();
+        double perSecond = times.length * 1e9 / (System.nanoTime() - start);
+        Arrays.sort(times);
+        return new Result(perSecond, times[times.length * 99 / 100] / 1e6);
+    }
+
+    private void perform(Action action, RandomGenerator random) {
+        switch (action) {
+            case FIND -> {
+                BsonInt32 customer = templates
+                        .get(random.nextInt(Math.min(size, templates.size())))
+                        .getInt32("customer");
+                Comparison.checkEqual(
+                        "find",
+                        customer,
+                        Objects.requireNonNull(on.orders()
+                                        .find(new Document("customer", customer))
+                                        .first())
+                                .getInt32("customer"));
+            }
+            case INSERT_ONE -> on.collection("inserted").insertOne(newOrder(inserted.getAndIncrement()));
+            case INCREMENT ->
+                Comparison.checkEqual(
+                        "$inc",
+                        1L,
+                        on.orders()
+                                .updateOne(
+                                        new Document("_id", random.nextInt(size)),
+                                        new Document("$inc", new Document("views", 1)))
+                                .getModifiedCount());
+            case INSERT_100 ->
+                Comparison.checkEqual(
+                        "insertMany",
+                        100,
+                        on.insert("inserted", Orders.range(inserted.getAndAdd(100), 100, this::newOrder)));
+        }
+    }
+
+    /** Copies a template with another {@code _id}, because generating orders would take CPU time from the servers. */
+    private RawBsonDocument newOrder(int id) {
+        int idOffset = Integer.BYTES + "_id".length() + 2;
+        byte[] bytes =
+                templates.get(id % templates.size()).getByteBuffer().array().clone();
+        return new RawBsonDocument(ByteBuffer.wrap(bytes)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putInt(idOffset, id)
+                .array());
+    }
+}

@@ -1,0 +1,75 @@
+package io.ostraka.bench.compare;
+
+import com.mongodb.WriteConcern;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.InsertManyOptions;
+import io.ostraka.bench.processes.ProcessCluster;
+import java.io.IOException;
+import java.util.List;
+import org.bson.Document;
+import org.bson.RawBsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** One side of a comparison. Both sides acknowledge writes after a majority has synced them to disk. */
+@NullMarked
+record Deployment(ProcessCluster processes, MongoClient client, boolean sharded) {
+    static Deployment start(ProcessCluster processes, String shape) throws IOException {
+        String[] cache = {"--wiredTigerCacheSizeGB", "1"};
+        MongoClient client = switch (shape) {
+            case "member" -> processes.startUnsharded(1, cache);
+            case "replicas" -> processes.startUnsharded(3, cache);
+            case "shards" -> processes.start(3, 1, cache);
+            default -> throw new IllegalArgumentException("The shape must be member, replicas or shards, not " + shape);
+        };
+        Deployment deployment = new Deployment(processes, client, shape.equals("shards"));
+        if (deployment.sharded) {
+            deployment.admin("{enableSharding: 'bench', primaryShard: 'shard0'}");
+        }
+        return deployment;
+    }
+
+    MongoCollection<RawBsonDocument> collection(String name) {
+        return client.getDatabase("bench")
+                .getCollection(name, RawBsonDocument.class)
+                .withWriteConcern(WriteConcern.MAJORITY);
+    }
+
+    MongoCollection<RawBsonDocument> orders() {
+        return collection("orders");
+    }
+
+    void admin(String command) {
+        ProcessCluster.admin(client, command);
+    }
+
+    void run(String command) {
+        client.getDatabase("bench").runCommand(Document.parse(command));
+    }
+
+    /** Creates an indexed collection of orders, sharded by a hashed field where there are shards. */
+    void createOrders(String name, String shardKey) {
+        if (sharded) {
+            admin("{shardCollection: 'bench." + name + "', key: {" + shardKey + ": 'hashed'}}");
+        }
+        collection(name).createIndex(Document.parse("{customer: 1, at: -1}"));
+        collection(name).createIndex(Document.parse("{total: 1}"));
+    }
+
+    int insert(String name, List<RawBsonDocument> documents) {
+        return collection(name)
+                .insertMany(documents, new InsertManyOptions().ordered(false))
+                .getInsertedIds()
+                .size();
+    }
+
+    /** Selects MongoDB's query engine. */
+    void useClassicEngine(boolean classic) {
+        processes
+                .shardMembers()
+                .forEach(member -> ProcessCluster.admin(
+                        member,
+                        "{setParameter: 1, internalQueryFrameworkControl: '"
+                                + (classic ? "forceClassicEngine" : "trySbeRestricted") + "'}"));
+    }
+}
