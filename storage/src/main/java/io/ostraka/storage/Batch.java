@@ -1,52 +1,116 @@
 package io.ostraka.storage;
 
-import org.rocksdb.RocksDBException;
+import io.ostraka.core.check.Check;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.NullMarked;
 import org.rocksdb.WriteBatch;
 
-/** Writes that become visible and durable together. One thread; close it after {@link Engine#write}. */
+/** Writes that become visible and durable together. It keeps the given arrays until it is closed. Not thread-safe. */
+@NullMarked
 public final class Batch implements AutoCloseable {
-    private final Engine engine;
-    private final WriteBatch batch = new WriteBatch();
+    /** The sequence number and count that start RocksDB's batch format, which is also the format of its journal. */
+    private static final int HEADER_BYTES = 12;
 
-    Batch(Engine engine) {
-        this.engine = engine;
+    private static final byte[] NOTHING = new byte[0];
+
+    enum Kind {
+        PUT(5),
+        DELETE(4),
+        DELETE_RANGE(14);
+        private final byte tag;
+
+        Kind(int tag) {
+            this.tag = (byte) tag;
+        }
     }
 
-    WriteBatch handle() {
-        return batch;
-    }
+    /** The value of a range deletion is its exclusive end. */
+    @SuppressWarnings("ArrayRecordComponent")
+    record Write(Kind kind, byte[] key, byte[] value, int offset, int size) {}
+
+    private final Map<Family, List<Write>> writes = new EnumMap<>(Family.class);
+    private long bytes = HEADER_BYTES;
+    private int count;
+    private boolean deletesRanges;
+
+    Batch() {}
 
     public void put(Family family, byte[] key, byte[] value) {
-        try {
-            batch.put(engine.handle(family), key, value);
-        } catch (RocksDBException e) {
-            throw new StorageFailure("a write could not be added to a batch", e);
-        }
+        put(family, key, value, 0, value.length);
+    }
+
+    public void put(Family family, byte[] key, byte[] source, int offset, int size) {
+        add(family, new Write(Kind.PUT, key, source, offset, size));
     }
 
     public void delete(Family family, byte[] key) {
-        try {
-            batch.delete(engine.handle(family), key);
-        } catch (RocksDBException e) {
-            throw new StorageFailure("a delete could not be added to a batch", e);
-        }
+        add(family, new Write(Kind.DELETE, key, NOTHING, 0, 0));
     }
 
-    /** Deletes all keys from one on, up to another that stays. */
+    /** Deletes the keys from {@code from}, inclusive, to {@code to}, exclusive. */
     public void deleteRange(Family family, byte[] from, byte[] to) {
-        try {
-            batch.deleteRange(engine.handle(family), from, to);
-        } catch (RocksDBException e) {
-            throw new StorageFailure("a range could not be added to a batch", e);
+        deletesRanges = true;
+        add(family, new Write(Kind.DELETE_RANGE, from, to, 0, to.length));
+    }
+
+    private void add(Family family, Write write) {
+        writes.computeIfAbsent(family, _ -> new ArrayList<>()).add(write);
+        bytes += 2 + sliceBytes(write.key().length) + (write.kind() == Kind.DELETE ? 0 : sliceBytes(write.size()));
+        count++;
+    }
+
+    List<Write> writes(Family family) {
+        return writes.getOrDefault(family, List.of());
+    }
+
+    /** Hands all writes to RocksDB in one native call. Index keys are sorted, because a memtable inserts neighbors faster. */
+    WriteBatch encode(ToIntFunction<Family> familyIds) {
+        ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(bytes))
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putLong(0)
+                .putInt(count);
+        writes.forEach((family, own) -> {
+            if (family == Family.INDEX && !deletesRanges) {
+                own.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));
+            }
+            int id = familyIds.applyAsInt(family);
+            Check.that(id > 0 && id < 0x80, "a column family ID takes one byte");
+            for (Write write : own) {
+                out.put(write.kind().tag).put((byte) id);
+                putSlice(out, write.key(), 0, write.key().length);
+                if (write.kind() != Kind.DELETE) {
+                    putSlice(out, write.value(), write.offset(), write.size());
+                }
+            }
+        });
+        return new WriteBatch(out.array());
+    }
+
+    private static void putSlice(ByteBuffer out, byte[] source, int offset, int size) {
+        int rest = size;
+        for (; rest >= 0x80; rest >>>= 7) {
+            out.put((byte) (rest | 0x80));
         }
+        out.put((byte) rest).put(source, offset, size);
+    }
+
+    private static long sliceBytes(int size) {
+        return (long) size + Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(size | 1), 7);
     }
 
     public long sizeBytes() {
-        return batch.getDataSize();
+        return bytes;
     }
 
     @Override
     public void close() {
-        batch.close();
+        writes.clear();
     }
 }

@@ -127,7 +127,7 @@ public final class Engine implements AutoCloseable {
     }
 
     public Batch batch() {
-        return new Batch(this);
+        return new Batch();
     }
 
     /**
@@ -139,9 +139,9 @@ public final class Engine implements AutoCloseable {
         use.readLock().lock();
         try {
             check();
-            opened.database().write(writeOptions, batch.handle());
+            long sequence = opened.write(writeOptions, batch);
             idle.wrote(batch.sizeBytes());
-            return opened.database().getLatestSequenceNumber();
+            return sequence;
         } catch (RocksDBException e) {
             throw fail("Cannot write to the store in " + folder, e);
         } finally {
@@ -159,7 +159,7 @@ public final class Engine implements AutoCloseable {
         use.readLock().lock();
         try {
             check();
-            ReadView view = new ReadView(this, opened.database(), overlay);
+            ReadView view = new ReadView(this, opened, overlay);
             views.add(view);
             return view;
         } finally {

@@ -70,4 +70,9 @@ public record IndexStore(int ident) {
     public void deleteAll(Batch batch) {
         batch.deleteRange(Family.INDEX, start(), end());
     }
+
+    /** Returns a pooled iterator for {@link Rows#seekRange}. */
+    public Rows ranges(ReadView view) {
+        return view.near(Family.INDEX, ident);
+    }
 }

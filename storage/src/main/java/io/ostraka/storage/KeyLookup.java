@@ -40,4 +40,10 @@ public final class KeyLookup implements AutoCloseable {
     public void close() {
         rows.close();
     }
+
+    /** Whether the index has no entry from one KeyString to another, inclusive. */
+    public boolean isEmpty(byte[] first, byte[] last) {
+        byte[] end = Keys.after(store.from(last));
+        return !rows.seekRange(store.from(first), end, false) || Arrays.compareUnsigned(rows.key(), end) >= 0;
+    }
 }

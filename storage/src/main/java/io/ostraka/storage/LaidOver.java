@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.rocksdb.RocksIterator;
 
 /**
@@ -12,6 +13,9 @@ import org.rocksdb.RocksIterator;
  */
 final class LaidOver {
     private final RocksIterator iterator;
+    /** Seeks the iterator to a key, backwards if the flag is set. */
+    private final BiConsumer<byte[], Boolean> seeker;
+
     private final NavigableMap<byte[], Optional<byte[]>> overlay;
     private final byte[] from;
     private boolean forwards;
@@ -19,8 +23,13 @@ final class LaidOver {
     private byte[] value;
 
     /** @param from the lower bound; the upper one is the iterator's own */
-    LaidOver(RocksIterator iterator, NavigableMap<byte[], Optional<byte[]>> overlay, byte[] from) {
+    LaidOver(
+            RocksIterator iterator,
+            BiConsumer<byte[], Boolean> seeker,
+            NavigableMap<byte[], Optional<byte[]>> overlay,
+            byte[] from) {
         this.iterator = iterator;
+        this.seeker = seeker;
         this.overlay = overlay;
         this.from = from;
     }
@@ -36,14 +45,14 @@ final class LaidOver {
 
     /** To the first row at or after a key. */
     boolean seek(byte[] wanted) {
-        iterator.seek(wanted);
+        seeker.accept(wanted, false);
         forwards = true;
         return ahead(overlay.ceilingEntry(wanted));
     }
 
     /** To the last row at or before a key. */
     boolean seekBack(byte[] wanted) {
-        iterator.seekForPrev(wanted);
+        seeker.accept(wanted, true);
         forwards = false;
         return back(overlay.floorEntry(wanted));
     }

@@ -2,6 +2,7 @@ package io.ostraka.storage;
 
 import io.ostraka.core.check.Check;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.key.RecordId;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -31,12 +32,14 @@ public final class ReadView implements AutoCloseable {
     /** Rows in use, and where what they walk with is kept afterwards. */
     private final Map<Rows, Optional<IdleWalks.Place>> open = new ConcurrentHashMap<>();
 
-    private boolean closed;
+    private final StoreHandles handles;
+    private volatile boolean closed;
 
     /** @param overlay laid over what is read; null for none */
-    ReadView(Engine engine, RocksDB database, Overlay overlay) {
+    ReadView(Engine engine, StoreHandles handles, Overlay overlay) {
         this.engine = engine;
-        this.database = database;
+        this.handles = handles;
+        this.database = handles.database();
         this.overlay = overlay;
         base = this;
         snapshot = database.getSnapshot();
@@ -47,6 +50,7 @@ public final class ReadView implements AutoCloseable {
     private ReadView(ReadView base, Overlay overlay) {
         this.engine = base.engine;
         this.database = base.database;
+        this.handles = base.handles;
         this.overlay = overlay;
         this.base = base;
         snapshot = base.snapshot;
@@ -69,7 +73,39 @@ public final class ReadView implements AutoCloseable {
                 return laid.orElse(null);
             }
         }
-        return stored(family, key);
+        if (!RecordCache.covers(family, key)) {
+            return stored(family, key);
+        }
+        base.check();
+        int ident = Keys.getInt(key, 0);
+        long number = Keys.getLong(key, Integer.BYTES);
+        byte[] value = cache().get(ident, number, sequence);
+        if (value == null) {
+            value = stored(family, key);
+            cache().fill(ident, number, sequence, value);
+        }
+        return RecordRing.isAbsent(value) ? null : value;
+    }
+
+    /** Returns false only if no write since this snapshot has touched the record. */
+    public boolean mayBeOutdated(int ident, RecordId id) {
+        return cache().unchangedSince(ident, id.number()) > sequence;
+    }
+
+    RecordCache cache() {
+        return handles.cache();
+    }
+
+    EmptyRanges emptyRanges(Family family) {
+        return handles.emptyRanges().get(family);
+    }
+
+    boolean hasOverlay() {
+        return overlay != null;
+    }
+
+    void checkOpen() {
+        base.check();
     }
 
     /** The value in the database, whatever is laid over it, or null. */
@@ -98,9 +134,7 @@ public final class ReadView implements AutoCloseable {
     private synchronized Rows walk(Family family, byte[] from, byte[] to, Overlay laidOver) {
         check();
         Supplier<Walk> opener = () -> Walk.below(database, engine.handle(family), to, snapshot);
-        Walk walk = opener.get();
-        LaidOver laid = laidOver == null ? null : new LaidOver(walk.iterator(), laidOver.range(family, from, to), from);
-        Rows rows = new Rows(this, walk, from, laid, laid == null ? opener : null);
+        Rows rows = new Rows(this, family, from, to, laidOver, opener);
         open.put(rows, ONCE);
         return rows;
     }
@@ -109,13 +143,23 @@ public final class ReadView implements AutoCloseable {
      * The rows whose keys begin with a number, to {@link Rows#find} some of them: what others have looked with is used again.
      */
     Rows near(Family family, int number) {
-        return overlay != null
-                ? rows(family, Keys.ofInt(number), Keys.ofInt(number + 1))
-                : base.again(new IdleWalks.Place(family, number));
+        return base.again(new IdleWalks.Place(family, number), overlay);
     }
 
-    private synchronized Rows again(IdleWalks.Place place) {
+    private synchronized Rows again(IdleWalks.Place place, Overlay laidOver) {
         check();
+        Rows rows = new Rows(
+                this,
+                place.family(),
+                Keys.ofInt(place.number()),
+                Keys.ofInt(place.number() + 1),
+                laidOver,
+                () -> pooled(place));
+        open.put(rows, Optional.of(place));
+        return rows;
+    }
+
+    private Walk pooled(IdleWalks.Place place) {
         Walk idle = engine.idle().take(place);
         Walk walk = idle != null
                 ? idle
@@ -126,14 +170,14 @@ public final class ReadView implements AutoCloseable {
             walk.close();
             throw failed;
         }
-        Rows rows = new Rows(this, walk, Keys.ofInt(place.number()), null, null);
-        open.put(rows, Optional.of(place));
-        return rows;
+        return walk;
     }
 
     /** What it walked with is closed, or kept for the next. Only then it is forgotten: who closes the database waits for it. */
     void closed(Rows rows, Walk walk) {
-        open.getOrDefault(rows, ONCE).ifPresentOrElse(place -> engine.idle().give(place, walk), walk::close);
+        open.getOrDefault(rows, ONCE)
+                .filter(_ -> walk.iterator().isOwningHandle())
+                .ifPresentOrElse(place -> engine.idle().give(place, walk), walk::close);
         open.remove(rows);
     }
 
@@ -154,7 +198,7 @@ public final class ReadView implements AutoCloseable {
         return engine.endedError();
     }
 
-    private synchronized void check() {
+    private void check() {
         if (closed) {
             throw engine.endedError();
         }

@@ -1,6 +1,7 @@
 package io.ostraka.storage;
 
 import io.ostraka.core.check.Check;
+import io.ostraka.core.time.Clock;
 import java.util.Arrays;
 import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
@@ -11,6 +12,9 @@ import org.rocksdb.RocksIterator;
  * user is told 11600 InterruptedAtShutdown.
  */
 public final class Rows implements AutoCloseable {
+    private static final long SLOW_SEEK_NANOS = 20_000;
+    private static final int KEY_BUFFER_BYTES = 64;
+
     private final ReadView view;
     private Walk walk;
     private RocksIterator iterator;
@@ -28,14 +32,63 @@ public final class Rows implements AutoCloseable {
 
     private boolean closed;
 
-    /** @param laid what is laid over the rows; null for nothing */
-    Rows(ReadView view, Walk walk, byte[] from, LaidOver laid, Supplier<Walk> reopen) {
-        this.reopen = reopen;
+    /** Null unless all rows belong to one collection or index. */
+    private final EmptyRanges emptyRanges;
+
+    private final byte[] keyBuffer = new byte[KEY_BUFFER_BYTES];
+    private byte[] to;
+    private boolean narrowed;
+
+    /** Opens a range; {@code overlay} may be null. */
+    Rows(ReadView view, Family family, byte[] from, byte[] to, Overlay overlay, Supplier<Walk> opener) {
         this.view = view;
-        this.walk = walk;
-        this.iterator = walk.iterator();
         this.from = from;
-        this.laid = laid;
+        this.to = to;
+        walk = opener.get();
+        iterator = walk.iterator();
+        reopen = overlay == null ? opener : null;
+        laid = overlay == null ? null : new LaidOver(iterator, this::position, overlay.range(family, from, to), from);
+        emptyRanges = from.length == Integer.BYTES && Arrays.equals(to, Keys.ofInt(Keys.getInt(from, 0) + 1))
+                ? view.emptyRanges(family)
+                : null;
+    }
+
+    /** Seeks the iterator, skipping known tombstones. Timing affects only what is remembered, never the result. */
+    private void position(byte[] target, boolean backwards) {
+        if (emptyRanges == null
+                || !emptyRanges.hasTombstones(Keys.getInt(from, 0))
+                || Arrays.compareUnsigned(target, to) > 0) {
+            seekIterator(target, backwards);
+            return;
+        }
+        int ident = Keys.getInt(from, 0);
+        byte[] start = emptyRanges.skip(ident, target, backwards, view.sequence());
+        long began = Clock.SYSTEM.nanos();
+        seekIterator(start, backwards);
+        if (Clock.SYSTEM.nanos() - began > SLOW_SEEK_NANOS) {
+            byte[] found = checked(iterator.isValid()) ? iterator.key() : backwards ? from : to;
+            emptyRanges.learn(
+                    ident, target, backwards, view.sequence(), Arrays.compareUnsigned(found, from) < 0 ? from : found);
+        }
+    }
+
+    private void seekIterator(byte[] target, boolean backwards) {
+        if (backwards) {
+            iterator.seekForPrev(target);
+        } else {
+            iterator.seek(target);
+        }
+    }
+
+    /**
+     * Moves to one end of a subrange, whose bounds are not keys themselves. Only for {@link IndexStore#ranges}. The caller must detect the other end.
+     */
+    public synchronized boolean seekRange(byte[] low, byte[] high, boolean backwards) {
+        check();
+        to = high;
+        narrowed = true;
+        walk.endBefore(high);
+        return backwards ? seekBack(high) : seek(low);
     }
 
     /** Moves to the first row; false if there is none. */
@@ -50,7 +103,7 @@ public final class Rows implements AutoCloseable {
         if (laid != null) {
             return checked(laid.seek(wanted));
         }
-        iterator.seek(wanted);
+        position(wanted, false);
         return isOn(true);
     }
 
@@ -59,13 +112,7 @@ public final class Rows implements AutoCloseable {
      * alone, which are walked in no other way.
      */
     synchronized boolean find(byte[] prefix) {
-        check();
-        if (laid != null) {
-            return checked(laid.seek(prefix));
-        }
-        walk.endBefore(Keys.after(prefix));
-        iterator.seek(prefix);
-        return isOn(true);
+        return seekRange(prefix, Keys.after(prefix), false);
     }
 
     /** Moves to the last row. */
@@ -74,7 +121,7 @@ public final class Rows implements AutoCloseable {
         if (laid != null) {
             return checked(laid.last());
         }
-        iterator.seekToLast();
+        position(to, true);
         return isOn(false);
     }
 
@@ -84,7 +131,7 @@ public final class Rows implements AutoCloseable {
         if (laid != null) {
             return checked(laid.seekBack(wanted));
         }
-        iterator.seekForPrev(wanted);
+        position(wanted, true);
         return isOn(false);
     }
 
@@ -113,7 +160,8 @@ public final class Rows implements AutoCloseable {
             return laid.key();
         }
         if (key == null) {
-            key = iterator.key();
+            int size = iterator.key(keyBuffer);
+            key = size <= keyBuffer.length ? Arrays.copyOf(keyBuffer, size) : iterator.key();
         }
         return key;
     }
@@ -161,6 +209,9 @@ public final class Rows implements AutoCloseable {
             walk = reopen.get();
             iterator = walk.iterator();
             released = false;
+            if (narrowed) {
+                walk.endBefore(to);
+            }
             if (key != null) {
                 iterator.seek(key);
                 Check.that(checked(iterator.isValid()), "a snapshot keeps its rows");

@@ -5,7 +5,7 @@ import io.ostraka.core.check.Check;
 /**
  * Bounds of what all engines of one process use together.
  *
- * @param blockCacheBytes memory for blocks read, with the write buffers charged to it
+ * @param blockCacheBytes memory for cached blocks, cached records and write buffers together
  * @param writeBufferBytes memory for what is written and not yet flushed, over all engines
  * @param memtableBytes when one family of one engine is flushed
  * @param journalBytes when old write-ahead logs force a flush, for one engine
@@ -23,6 +23,23 @@ public record StorageLimits(
         long verifyBytes) {
     public static final StorageLimits DEFAULT =
             new StorageLimits(256L << 20, 128L << 20, 32L << 20, 128L << 20, 2, 256L << 20);
+
+    /** Returns limits for a cache size and this machine's processors. */
+    public static StorageLimits forCache(long bytes) {
+        long writeBuffers = Math.min(bytes / 2, Math.clamp(bytes / 8, 64L << 20, 1L << 30));
+        return new StorageLimits(
+                bytes,
+                writeBuffers,
+                writeBuffers / 4,
+                Math.max(DEFAULT.journalBytes, writeBuffers),
+                Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 2, 8),
+                DEFAULT.diskReserveBytes);
+    }
+
+    /** Returns the record cache's share. Blocks get less because the operating system caches their files too. */
+    long recordCacheBytes() {
+        return (blockCacheBytes - writeBufferBytes) / 8 * 7;
+    }
 
     public StorageLimits withDiskReserve(long bytes) {
         return new StorageLimits(

@@ -1,5 +1,7 @@
 package io.ostraka.storage;
 
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.LRUCache;
 import org.rocksdb.WriteBufferManager;
@@ -14,10 +16,15 @@ public final class StorageResources implements AutoCloseable {
     private final ValueReader values = new ValueReader();
     private final WriteBufferManager writeBuffers;
     private final BloomFilter filter;
+    private final RecordRing[] rings = new RecordRing[RecordCache.RINGS];
+    private final AtomicInteger stores = new AtomicInteger();
 
     private StorageResources(StorageLimits limits) {
         this.limits = limits;
-        cache = new LRUCache(limits.blockCacheBytes());
+        cache = new LRUCache(limits.blockCacheBytes() - limits.recordCacheBytes());
+        long indexBytes =
+                Math.min(limits.recordCacheBytes() / 24, Runtime.getRuntime().maxMemory() / 32);
+        Arrays.setAll(rings, _ -> new RecordRing(limits.recordCacheBytes() / rings.length, indexBytes / rings.length));
         // No stalls: a writer that waits for the flush of another engine's buffers would tie members to each other.
         writeBuffers = new WriteBufferManager(limits.writeBufferBytes(), cache, false);
         filter = new BloomFilter(10);
@@ -30,6 +37,10 @@ public final class StorageResources implements AutoCloseable {
 
     public StorageLimits limits() {
         return limits;
+    }
+
+    RecordCache newRecordCache() {
+        return new RecordCache(rings, stores.incrementAndGet(), limits.recordCacheBytes());
     }
 
     ValueReader values() {
@@ -48,14 +59,16 @@ public final class StorageResources implements AutoCloseable {
         return filter;
     }
 
-    /** Bytes of the block cache in use now. */
+    /** Bytes of the block and record caches in use now. */
     public long cacheUsedBytes() {
-        return cache.getUsage();
+        return cache.getUsage()
+                + Arrays.stream(rings).mapToLong(RecordRing::usedBytes).sum();
     }
 
     /** Only after the last engine that uses them has closed. */
     @Override
     public void close() {
+        Arrays.stream(rings).forEach(RecordRing::close);
         filter.close();
         writeBuffers.close();
         cache.close();

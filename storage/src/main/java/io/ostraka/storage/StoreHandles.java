@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -16,8 +17,12 @@ import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
+import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.TablePropertiesCollectorFactory;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
 
 /** The native handles of an open RocksDB database, and the options it is opened with. */
 @NullMarked
@@ -25,9 +30,29 @@ record StoreHandles(
         RocksDB database,
         Map<Family, ColumnFamilyHandle> handles,
         List<ColumnFamilyHandle> allHandles,
-        List<AutoCloseable> options) {
+        List<AutoCloseable> options,
+        RecordCache cache,
+        Map<Family, EmptyRanges> emptyRanges) {
     /** Pinned because checkpoints are sent to members that may run an older RocksDB. */
     private static final int TABLE_FORMAT = 6;
+
+    /** Writes a batch and returns its last sequence number. Serialized, so that the caches know the first in advance. */
+    synchronized long write(WriteOptions how, Batch batch) throws RocksDBException {
+        boolean written = false;
+        try (WriteBatch encoded = batch.encode(
+                family -> Objects.requireNonNull(handles.get(family)).getID())) {
+            long sequence = database.getLatestSequenceNumber() + 1;
+            cache.beforeWrite(batch, sequence);
+            emptyRanges.forEach((family, ranges) -> ranges.beforeWrite(batch.writes(family), sequence));
+            database.write(how, encoded);
+            written = true;
+            return database.getLatestSequenceNumber();
+        } finally {
+            if (!written) {
+                cache.disable();
+            }
+        }
+    }
 
     void close() throws RocksDBException {
         allHandles.forEach(ColumnFamilyHandle::close);
@@ -44,9 +69,10 @@ record StoreHandles(
         DBOptions databaseOptions = databaseOptions(resources, limits);
         options.add(databaseOptions);
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
-        families.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, familyOptions(resources, options)));
+        families.add(new ColumnFamilyDescriptor(
+                RocksDB.DEFAULT_COLUMN_FAMILY, familyOptions(Family.META, resources, options)));
         for (Family family : Family.values()) {
-            families.add(new ColumnFamilyDescriptor(family.label(), familyOptions(resources, options)));
+            families.add(new ColumnFamilyDescriptor(family.label(), familyOptions(family, resources, options)));
         }
         List<ColumnFamilyHandle> all = new ArrayList<>();
         try {
@@ -65,7 +91,13 @@ record StoreHandles(
                 throw e;
             }
             StoreIntegrity.recordOpen(folder);
-            return new StoreHandles(store, handles, all, options);
+            return new StoreHandles(
+                    store,
+                    handles,
+                    all,
+                    options,
+                    resources.newRecordCache(),
+                    new EnumMap<>(Map.of(Family.RECORDS, new EmptyRanges(), Family.INDEX, new EmptyRanges())));
         } catch (RocksDBException | IOException e) {
             closeAll(options);
             throw new StorageFailure("the database in " + folder + " cannot be opened", e);
@@ -77,6 +109,7 @@ record StoreHandles(
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 .setAtomicFlush(true)
+                .setAllowConcurrentMemtableWrite(false)
                 .setWriteBufferManager(resources.writeBuffers())
                 .setMaxBackgroundJobs(limits.backgroundJobs())
                 .setMaxTotalWalSize(limits.journalBytes())
@@ -87,22 +120,34 @@ record StoreHandles(
                 .setStatsPersistPeriodSec(0);
     }
 
-    private static ColumnFamilyOptions familyOptions(StorageResources resources, List<AutoCloseable> options) {
+    private static ColumnFamilyOptions familyOptions(
+            Family family, StorageResources resources, List<AutoCloseable> options) {
         BlockBasedTableConfig table = new BlockBasedTableConfig()
                 .setFormatVersion(TABLE_FORMAT)
                 .setBlockCache(resources.cache())
-                .setFilterPolicy(resources.filter())
                 .setCacheIndexAndFilterBlocks(true)
                 .setPinL0FilterAndIndexBlocksInCache(true)
                 .setIndexType(IndexType.kBinarySearch)
-                .setBlockSize(16 << 10);
-        ColumnFamilyOptions family = new ColumnFamilyOptions()
-                .setTableFormatConfig(table)
-                .setWriteBufferSize(resources.limits().memtableBytes())
-                .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                .setLevelCompactionDynamicLevelBytes(true);
-        options.add(family);
-        return family;
+                .setBlockSize(family == Family.OPLOG ? 32 << 10 : 8 << 10);
+        // Indexes and the oplog are read by seeks, which do not use a filter.
+        if (family == Family.RECORDS || family == Family.META) {
+            table.setFilterPolicy(resources.filter());
+        }
+        try (Options base = new Options();
+                var deletions =
+                        TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(50_000, 45_000, 0)) {
+            base.setTablePropertiesCollectorFactory(List.of(deletions));
+            ColumnFamilyOptions result = new ColumnFamilyOptions(base)
+                    .setTableFormatConfig(table)
+                    .setWriteBufferSize(resources.limits().memtableBytes())
+                    .setMaxWriteBufferNumber(3)
+                    // Each index seek visits every level 0 file, while record reads have a cache and a filter.
+                    .setLevel0FileNumCompactionTrigger(family == Family.RECORDS ? 12 : 4)
+                    .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                    .setLevelCompactionDynamicLevelBytes(true);
+            options.add(result);
+            return result;
+        }
     }
 
     private static void closeAll(List<AutoCloseable> options) {

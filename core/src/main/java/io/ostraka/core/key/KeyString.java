@@ -52,7 +52,16 @@ public record KeyString(byte[] bytes, byte[] typeBits) implements Comparable<Key
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(bytes);
+        return hash(bytes);
+    }
+
+    /** FNV-1a. {@code Arrays.hashCode} maps the keys of neighboring numbers to very few values. */
+    public static int hash(byte[] key) {
+        int hash = 0x811C9DC5;
+        for (byte each : key) {
+            hash = (hash ^ (each & 0xFF)) * 0x01000193;
+        }
+        return hash;
     }
 
     @Override

@@ -67,7 +67,7 @@ public final class RecordId implements Comparable<RecordId> {
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(bytes);
+        return bytes.length == NUMBER_SIZE ? Long.hashCode(number()) : KeyString.hash(bytes);
     }
 
     @Override

@@ -17,10 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.bson.BsonBinary;
 import org.bson.BsonDocument;
+import org.bson.BsonInt64;
 import org.bson.BsonString;
+import org.bson.BsonTimestamp;
 
 /**
  * What the start-up cache is made from: a cluster that starts, serves the requests that clients send most, and stops. The JVM keeps
@@ -28,7 +32,7 @@ import org.bson.BsonString;
  */
 final class Training {
     /** Longer changes little: what matters is compiled by then. */
-    private static final long NANOS = 5_000_000_000L;
+    private static final long NANOS = 10_000_000_000L;
 
     private static final int CLIENTS = 4;
     private static final int DOCUMENTS = 1_000;
@@ -46,6 +50,8 @@ final class Training {
             "{update: 'plain', updates: [{q: {_id: %1$d}, u: {$inc: {n: 1}, $set: {b: 'other'}}}]}",
             "{findAndModify: 'plain', query: {_id: %1$d}, update: {$push: {e: %1$d}}, new: true}",
             "{aggregate: 'plain', pipeline: [{$match: {a: {$lt: %1$d}}}, {$group: {_id: '$b', n: {$sum: '$a'}}}], cursor: {}}",
+            "{insert: 'plain', ordered: false, documents: [{a: %1$d, at: {$date: %1$d}}, {a: %1$d, b: 'x'}, {a: %1$d}]}",
+            "{delete: 'plain', deletes: [{q: {a: %1$d}, limit: 1}, {q: {a: %1$d}, limit: 1}, {q: {a: %1$d}, limit: 1}]}",
             "{count: 'plain', query: {a: %1$d}}",
             "{delete: 'plain', deletes: [{q: {_id: %1$d}, limit: 1}]}");
 
@@ -53,8 +59,8 @@ final class Training {
 
     static ExitCode run(Console console) {
         try (ServerLog log = ServerLog.quiet(console.err());
-                EmbeddedCluster cluster =
-                        EmbeddedCluster.start(ClusterSettings.DEFAULT, log, ClusterCommand.hooks(console, log))) {
+                EmbeddedCluster cluster = EmbeddedCluster.start(
+                        ClusterSettings.DEFAULT.withInMemory(false), log, ClusterCommand.hooks(console, log))) {
             String router = "127.0.0.1:" + cluster.port();
             List<CompletableFuture<Void>> running = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
@@ -75,16 +81,30 @@ final class Training {
             ask(link, "{hello: 1, helloOk: true, client: {driver: {name: 'training', version: '1'}}}");
             ask(link, "{createIndexes: 'plain', indexes: [{key: {a: 1}, name: 'a_1'}]}");
             ask(link, "{shardCollection: 'training.sharded', key: {_id: 'hashed'}, $db: 'admin'}");
+            ask(link, "{createIndexes: 'sharded', indexes: [{key: {a: 1, at: -1}, name: 'a_at'}]}");
             for (long round = 0; Clock.SYSTEM.nanos() < end; round++) {
                 if (round % REQUESTS.size() == 0) {
-                    transfer(link, number, round, random);
+                    transfer(link, number, 2 * round, random);
                 }
                 String request = REQUESTS.get(random.nextInt(REQUESTS.size()));
-                ask(link, String.format(Locale.ROOT, request, random.nextInt(DOCUMENTS)));
+                BsonDocument command = BsonDocument.parse(String.format(
+                        Locale.ROOT,
+                        random.nextBoolean() ? request : request.replace("'plain'", "'sharded'"),
+                        random.nextInt(DOCUMENTS)));
+                ask(link, inSession(command, number, 2 * round + 1));
             }
         } catch (IOException e) {
             throw new UncheckedIOException("the cluster does not answer", e);
         }
+    }
+
+    /** Adds the fields that a driver adds, so that writes are retryable. */
+    private static BsonDocument inSession(BsonDocument command, int session, long number) {
+        if (Set.of("insert", "update", "delete", "findAndModify").contains(command.getFirstKey())) {
+            command.put("txnNumber", new BsonInt64(number));
+        }
+        return command.append("lsid", new BsonDocument("id", new BsonBinary(new UUID(1, session))))
+                .append("$clusterTime", new BsonDocument("clusterTime", new BsonTimestamp(1, 1)));
     }
 
     private static void transfer(Link link, int session, long number, Random random) throws IOException {
@@ -101,7 +121,10 @@ final class Training {
 
     /** Sends an {@code OP_MSG} as a driver would, and reads the answer, which may well be a refusal. */
     private static void ask(Link link, String command) throws IOException {
-        BsonDocument request = BsonDocument.parse(command);
+        ask(link, BsonDocument.parse(command));
+    }
+
+    private static void ask(Link link, BsonDocument request) throws IOException {
         request.putIfAbsent("$db", new BsonString("training"));
         byte[] body = RawDocument.of(request).toByteArray();
         ByteBuffer frame = ByteBuffer.allocate(HEADER_BYTES + 5 + body.length).order(ByteOrder.LITTLE_ENDIAN);

@@ -33,6 +33,7 @@ import org.bson.BsonValue;
  * @param maxConns clients' connections at once
  * @param slow what is logged as slow, and profiled
  * @param oplog how much of the oplog is kept
+ * @param cacheBytes the size of the storage cache
  * @param verbosity 0 to 5
  * @param parameters {@code setParameter}s, {@code name=value}
  * @param withoutEffect options that were given and mean nothing here, as sentences
@@ -53,6 +54,7 @@ public record ServerSettings(
         int maxConns,
         SlowSettings slow,
         OplogTruncator.Limits oplog,
+        long cacheBytes,
         int verbosity,
         List<String> parameters,
         List<String> withoutEffect,
@@ -147,6 +149,7 @@ public record ServerSettings(
                 given.number("maxConns", DEFAULT_MAX_CONNECTIONS, 5, 1_000_000),
                 slow(given),
                 oplog(given),
+                CacheSize.of(given),
                 given.number("verbose", 0, 0, 5),
                 given.values("setParameter"),
                 withoutEffect(table, given),

@@ -1,0 +1,88 @@
+package io.ostraka.storage;
+
+import io.ostraka.core.key.RecordId;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Scans a collection forwards, from the record cache where possible. Not thread-safe. */
+@NullMarked
+public final class RecordScan implements AutoCloseable {
+    /** Gaps of up to this many record numbers are cached; a seek crosses longer ones faster. */
+    private static final int SHORT_GAP = 32;
+    /** The iterator catches up over this many cached records by stepping instead of seeking. */
+    private static final int SHORT_LAG = 6;
+
+    private final ReadView view;
+    private final RecordStore store;
+    private final Rows rows;
+    private final boolean cached;
+    /** A scan of more than the cache holds would evict its own beginning, and the next scan would find nothing. */
+    private long fillBudget;
+
+    private long number;
+    private long iteratorAt;
+    private boolean ended;
+
+    /** Starts after a record number; 0 is before all records. */
+    public RecordScan(ReadView view, RecordStore store, long after) {
+        this.view = view;
+        this.store = store;
+        number = after;
+        rows = store.rows(view);
+        cached = !view.hasOverlay();
+        fillBudget = cached ? view.cache().capacity() / 16 * 15 : 0;
+    }
+
+    /** Returns the next document, or null at the end. */
+    public byte @Nullable [] next() {
+        if (ended) {
+            return null;
+        }
+        view.checkOpen();
+        for (int gap = 0; cached && iteratorAt > 0 && gap <= SHORT_GAP; gap++) {
+            byte[] value = view.cache().get(store.ident(), number + 1, view.sequence());
+            if (value == null) {
+                break;
+            }
+            number++;
+            if (!RecordRing.isAbsent(value)) {
+                fillBudget -= value.length + RecordRing.HEADER;
+                return value;
+            }
+        }
+        return nextStored();
+    }
+
+    private byte @Nullable [] nextStored() {
+        while (iteratorAt <= number) {
+            ended = !(iteratorAt > 0 && number - iteratorAt <= SHORT_LAG
+                    ? rows.next()
+                    : rows.seek(store.key(RecordId.of(number + 1))));
+            if (ended) {
+                return null;
+            }
+            iteratorAt = Keys.getLong(rows.key(), Integer.BYTES);
+        }
+        byte[] value = rows.value();
+        fillBudget -= value.length + RecordRing.HEADER;
+        if (fillBudget > 0) {
+            for (long missing = number + 1; missing < iteratorAt && iteratorAt - number <= SHORT_GAP; missing++) {
+                view.cache().fill(store.ident(), missing, view.sequence(), null);
+            }
+            view.cache().fill(store.ident(), iteratorAt, view.sequence(), value);
+        }
+        number = iteratorAt;
+        return value;
+    }
+
+    /** Returns the ID of the last document. */
+    public RecordId id() {
+        return RecordId.of(number);
+    }
+
+    @Override
+    public void close() {
+        ended = true;
+        rows.close();
+    }
+}
