@@ -45,6 +45,14 @@ public final class HandOver {
         if (set.group().leadership().isEmpty()) {
             throw NOT_WRITABLE_PRIMARY.because("not primary so can't step down");
         }
+        if (force && set.group().isAlone() && set.known().isPresent()) {
+            // Only Raft can give up leadership and regain it.
+            set.changes().change(() -> {
+                if (set.group().isAlone()) {
+                    set.changes().grow(operation);
+                }
+            });
+        }
         Optional<RaftGroup> raft = set.raft();
         Optional<UUID> heir = raft.isEmpty() ? Optional.empty() : heir(catchUpMillis, operation);
         if (raft.isEmpty() || heir.isEmpty() && !force) {

@@ -121,6 +121,12 @@ public final class ReplicaSet {
         return new ReplicaSet(parts, calls, first);
     }
 
+    /** Makes an empty member the only one of its replica set. It needs no Raft log until another member is added. */
+    void startAlone() {
+        parts.engine().setJournal(Engine.Journal.SYNCED);
+        group.become(parts.opening().alone().open(parts.name(), parts.applier(), noOp(parts), parts.limits()));
+    }
+
     private static byte[] noOp(Parts parts) {
         return ProposalCodec.encode(Proposal.noOp(parts.time().reading().getValue()));
     }

@@ -81,7 +81,9 @@ public final class SetChanges {
                             "No host described in new configuration with replica set name %s maps to this node",
                             set.parts().name()));
             askForPromises(wanted, operation);
-            if (!begun) {
+            if (!begun && config.members().size() == 1) {
+                set.startAlone();
+            } else if (!begun) {
                 set.group()
                         .become(RaftGroup.create(
                                 ReplicaSet.settings(set.parts(), set.calls()),
@@ -338,17 +340,19 @@ public final class SetChanges {
     }
 
     /** Makes a group on Raft of a set of one: its state is what the new log begins after. */
-    private void grow(Operation operation) {
+    void grow(Operation operation) {
         SetConfig.Member self = set.self().orElseThrow(ReplicaSet::notInitialized);
         UUID incarnation = set.parts().ids().uuid();
         set.group().current().close();
+        long term = set.term();
         set.parts().applier().moveTo(RaftGroup.firstPosition(incarnation));
         set.parts().engine().setJournal(Engine.Journal.ELSEWHERE);
         set.group()
-                .become(RaftGroup.create(
+                .become(RaftGroup.createAfter(
+                        term,
                         ReplicaSet.settings(set.parts(), set.calls()),
                         incarnation,
-                        List.of(raftMember(set.parts().self(), self))));
+                        raftMember(set.parts().self(), self)));
         awaitLeadership(operation);
     }
 

@@ -187,6 +187,17 @@ public final class RaftGroup implements ReplicaGroup {
         return open(settings, incarnation, Optional.of(members), false);
     }
 
+    /** Creates a group of one member whose terms continue from an earlier one: drivers ignore a primary whose term went back. */
+    public static RaftGroup createAfter(long term, Settings settings, UUID incarnation, RaftMember member) {
+        RaftGroup group = create(settings, incarnation, List.of(member));
+        if (term <= 1) {
+            return group;
+        }
+        group.close();
+        Votes.advanceTerm(settings.folder().resolve(incarnation.toString()), term + 1);
+        return reopen(settings, incarnation);
+    }
+
     /** Opens a group this member has part in already. */
     public static RaftGroup reopen(Settings settings, UUID incarnation) {
         return open(settings, incarnation, Optional.empty(), true);
@@ -292,6 +303,9 @@ public final class RaftGroup implements ReplicaGroup {
         boolean last = false;
         while (!last) {
             batch.clear();
+            // Proposals that arrive while the log is busy join this batch.
+            inFlight.acquireUninterruptibly();
+            inFlight.release();
             last = queue.take(batch);
             batch.removeIf(this::refuseIfOver);
             if (!batch.isEmpty()) {

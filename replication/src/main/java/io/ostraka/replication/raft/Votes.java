@@ -1,6 +1,7 @@
 package io.ostraka.replication.raft;
 
 import io.ostraka.core.file.CheckedFile;
+import io.ostraka.core.file.Durable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -118,5 +119,14 @@ final class Votes {
     private static RaftFailure damaged(Path file, Exception cause) {
         return new RaftFailure(
                 "The vote checksum shows that " + file + " is damaged. " + RaftFailure.FILL_AGAIN, cause);
+    }
+
+    /** Sets the term of a new, closed group. Ratis has no API for this. */
+    static void advanceTerm(Path groupFolder, long term) {
+        try {
+            Durable.replace(groupFolder.resolve("current").resolve("raft-meta"), "term=" + term + "\nvotedFor=\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }
