@@ -94,7 +94,7 @@ final class QueryParser {
     private static Pipeline supportedPrefix(List<RawDocument> stages, Variables variables) {
         for (int length = stages.size(); ; length--) {
             try {
-                return Pipeline.parse(stages.subList(0, length), variables);
+                return Pipeline.optimized(stages.subList(0, length), variables);
             } catch (CommandException e) {
                 if (length == 0 || (length == 1 && stages.getFirst().firstName().equals("$match"))) {
                     throw e;

@@ -300,7 +300,12 @@ public final class Applier implements ReplicatedState {
         void plain(Change change) {
             switch (change) {
                 case Change.PutRecord(var collection, var id, var document) ->
-                    new RecordStore(collection).put(batch, id, document.toByteArray());
+                    batch.put(
+                            Family.RECORDS,
+                            new RecordStore(collection).key(id),
+                            document.array(),
+                            document.offset(),
+                            document.size());
                 case Change.DeleteRecord(var collection, var id) -> new RecordStore(collection).delete(batch, id);
                 case Change.PutEntry(var index, var key, var id) ->
                     new IndexStore(index).put(batch, key.bytes(), id, key.typeBits());

@@ -65,13 +65,14 @@ public final class Catalog {
             }
             case CatalogChange.DropIndex(var ident, var index) ->
                 next.computeIfPresent(ident, (_, entry) -> entry.withoutIndex(index));
-            case CatalogChange.AddMultikey(var ident, var index, var fields) ->
+            case CatalogChange.AddMultikey(var ident, var index, var fields, var scanned) ->
                 next.computeIfPresent(
                         ident,
                         (_, entry) -> entry.indexes().stream()
                                 .filter(each -> each.ident() == index)
                                 .findFirst()
-                                .map(each -> entry.withIndex(each.withMultikey(fields)))
+                                .map(each -> entry.withIndex(
+                                        each.withMultikey(fields).scannedTo(scanned)))
                                 .orElse(entry));
         }
         return new Catalog(next, highest);

@@ -29,8 +29,12 @@ public sealed interface CatalogChange {
 
     record DropIndex(int ident, int index) implements CatalogChange {}
 
-    /** Documents with arrays at these fields' paths are in the index from now on. */
-    record AddMultikey(int ident, int index, long fields) implements CatalogChange {}
+    /** Documents with arrays at these fields' paths are in the index from now on. A build also reports the record number that it has {@code scanned} to, which format 1 members ignore. */
+    record AddMultikey(int ident, int index, long fields, long scanned) implements CatalogChange {
+        public AddMultikey(int ident, int index, long fields) {
+            this(ident, index, fields, 0);
+        }
+    }
 
     default BsonDocument toBson() {
         return switch (this) {
@@ -46,8 +50,11 @@ public sealed interface CatalogChange {
             }
             case PutIndex(var ident, var index) -> named("putIndex", ident).append("index", index.toBson());
             case DropIndex(var ident, var index) -> named("dropIndex", ident).append("index", new BsonInt32(index));
-            case AddMultikey(var ident, var index, var fields) ->
-                named("multikey", ident).append("index", new BsonInt32(index)).append("fields", new BsonInt64(fields));
+            case AddMultikey(var ident, var index, var fields, var scanned) ->
+                named("multikey", ident)
+                        .append("index", new BsonInt32(index))
+                        .append("fields", new BsonInt64(fields))
+                        .append("scanned", new BsonInt64(scanned));
         };
     }
 
@@ -76,7 +83,8 @@ public sealed interface CatalogChange {
                 new AddMultikey(
                         ident,
                         stored.getInt32("index").getValue(),
-                        stored.getInt64("fields").getValue());
+                        stored.getInt64("fields").getValue(),
+                        stored.getInt64("scanned", new BsonInt64(0)).getValue());
             default -> throw new IllegalArgumentException("unknown catalog change '" + change + "'");
         };
     }

@@ -21,8 +21,10 @@ import org.bson.BsonString;
  * @param state whether plans may use it
  * @param multikey bit i is set where some document holds, or held, an array on the path of field i
  * @param keyRules the ICU or Lucene release that generated the keys; empty if they depend on neither
+ * @param scanned the record number up to which an unfinished build is complete
  */
-public record IndexEntry(int ident, IndexDefinition definition, State state, long multikey, String keyRules) {
+public record IndexEntry(
+        int ident, IndexDefinition definition, State state, long multikey, String keyRules, long scanned) {
     private static final String REBUILDING = "rebuilding with ";
 
     /** Where a stored text index names the version of its words. */
@@ -39,7 +41,7 @@ public record IndexEntry(int ident, IndexDefinition definition, State state, lon
     }
 
     public IndexEntry(int ident, IndexDefinition definition, State state, long multikey) {
-        this(ident, definition, state, multikey, currentRules(definition));
+        this(ident, definition, state, multikey, currentRules(definition), 0);
     }
 
     private static String currentRules(IndexDefinition definition) {
@@ -56,7 +58,7 @@ public record IndexEntry(int ident, IndexDefinition definition, State state, lon
 
     /** Returns an empty replacement that writers maintain and readers ignore. */
     public IndexEntry rebuilding(int newIdent) {
-        return new IndexEntry(newIdent, definition, state, 0, REBUILDING + currentRules(definition));
+        return new IndexEntry(newIdent, definition, state, 0, REBUILDING + currentRules(definition), 0);
     }
 
     /** Throws TemporarilyUnavailable if the index is waiting for a rebuild. */
@@ -104,15 +106,19 @@ public record IndexEntry(int ident, IndexDefinition definition, State state, lon
     }
 
     public IndexEntry with(State next) {
-        return new IndexEntry(ident, definition, next, multikey, keyRules);
+        return new IndexEntry(ident, definition, next, multikey, keyRules, 0);
     }
 
     public IndexEntry with(IndexDefinition next) {
-        return new IndexEntry(ident, next, state, multikey, keyRules);
+        return new IndexEntry(ident, next, state, multikey, keyRules, scanned);
     }
 
     public IndexEntry withMultikey(long more) {
-        return new IndexEntry(ident, definition, state, multikey | more, keyRules);
+        return new IndexEntry(ident, definition, state, multikey | more, keyRules, scanned);
+    }
+
+    IndexEntry scannedTo(long number) {
+        return new IndexEntry(ident, definition, state, multikey, keyRules, Math.max(scanned, number));
     }
 
     BsonDocument toBson() {
@@ -124,6 +130,9 @@ public record IndexEntry(int ident, IndexDefinition definition, State state, lon
             stored.put(WORDS, new BsonString(keyRules));
         } else if (!keyRules.isEmpty()) {
             stored.getDocument("spec").getDocument("collation").put("version", new BsonString(keyRules));
+        }
+        if (scanned > 0) {
+            stored.put("scanned", new BsonInt64(scanned));
         }
         return definition.hashVersion().orElse(HashVersion.V1).write(stored);
     }
@@ -138,6 +147,7 @@ public record IndexEntry(int ident, IndexDefinition definition, State state, lon
                 IndexDefinition.parse(RawDocument.of(spec)).assignHash(HashVersion.read(stored)),
                 stored.getBoolean("ready").getValue() ? State.READY : State.BUILDING,
                 stored.getInt64("multikey").getValue(),
-                rules.getValue());
+                rules.getValue(),
+                stored.getInt64("scanned", new BsonInt64(0)).getValue());
     }
 }

@@ -171,7 +171,7 @@ public record OplogRow(
             long term, RawDocument header, Optional<RawDocument> after, Optional<RawDocument> before) {
         int documents = after.map(RawDocument::size).orElse(0)
                 + before.map(RawDocument::size).orElse(0);
-        ProposalSink sink = new ProposalSink(header.size() + documents + 8);
+        ProposalSink sink = new ProposalSink(header.size() + documents + (term < 0x80 ? 4 : 13));
         sink.raw(VERSION);
         sink.number(term);
         sink.document(header);

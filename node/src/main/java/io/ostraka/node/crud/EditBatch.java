@@ -5,11 +5,14 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.lock.IndexKey;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.session.StatementRecorder;
+import io.ostraka.node.view.LaidChanges;
 import io.ostraka.node.view.PresentView;
+import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
@@ -21,27 +24,47 @@ import io.ostraka.node.write.UniqueCheck;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.execute.Row;
+import io.ostraka.storage.Overlay;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the leading by-{@code _id} statements of a batch into one proposal, so that they share a disk sync. The
- * result equals running them in order. It stops before a statement that needs another lock or shard, or that fails;
- * that statement runs alone. Single-use and not thread-safe.
+ * Combines the leading single-document statements of a batch into one proposal, so that they share a disk sync. It
+ * evaluates them in order on a snapshot that shows their own writes, then locks and validates their documents. It stops
+ * before a statement that fails, conflicts or needs another shard; that statement runs alone. Single-use.
  */
 @NullMarked
 final class EditBatch {
-    /** A statement's target: an existing document, a document to insert, or nothing. */
-    private record Found(Editor.One statement, Optional<Row> row, Optional<Fresh> fresh) {}
+    /** Slow statements gain nothing from a shared sync, and their snapshot would grow stale. */
+    private static final long MAX_EVALUATION_NANOS = 50_000_000;
 
-    /** A document that an upsert inserts. */
-    private record Fresh(RecordId id, RawDocument document, List<DocumentKeys> keys, Optional<byte[]> shardKey) {}
+    /** A version of a document. */
+    private record Image(RawDocument document, List<DocumentKeys> keys, Optional<byte[]> shardKey) {}
+
+    /** An evaluated statement. It has no ID if nothing matched. */
+    private record Step(
+            Edit edit,
+            EditOutcome outcome,
+            @Nullable RecordId id,
+            @Nullable Image before,
+            @Nullable Image after) {
+        boolean writes() {
+            return id != null && (before == null || outcome.modified() > 0);
+        }
+
+        Image image() {
+            return Objects.requireNonNull(after == null ? before : after);
+        }
+    }
 
     private final WriteParts parts;
     private final Namespace namespace;
@@ -49,7 +72,6 @@ final class EditBatch {
     private final PresentView present;
     private final Operation operation;
     private final ChangeList changes;
-    private long bytes;
 
     EditBatch(
             WriteParts parts,
@@ -104,177 +126,200 @@ final class EditBatch {
             if (!statements.stream().allMatch(each -> each.edit().frees())) {
                 parts.proposer().checkDisk();
             }
-            List<Found> found = find(term, collection, statements);
-            lock(collection, found, locks);
+            List<Step> steps = speculate(term, collection, statements);
+            lock(collection, steps, locks);
             View view = present.get(); // Includes writes that held these locks earlier.
+            Set<RecordId> validated = new HashSet<>();
             try (UniqueCheck unique = UniqueCheck.of(view, collection)) {
-                for (Found each : found) {
-                    int place = outcomes.size();
-                    Optional<EditOutcome> outcome = each.fresh().isPresent()
-                            ? insert(unique, collection, place, each.fresh().get())
-                            : edit(view, collection, place, each);
-                    if (outcome.isEmpty()) {
+                for (Step step : steps) {
+                    if (step.id() != null && !isValid(view, collection, step, validated.add(step.id()))) {
                         break;
                     }
-                    outcomes.add(outcome.get()); // Its changes are already in the proposal, whatever the size.
-                    if (bytes > WriteLimits.PROPOSAL_BYTES) {
-                        break;
+                    if (step.writes()) {
+                        write(unique, outcomes.size(), step);
+                    } else {
+                        recorded.idle(outcomes.size(), step.outcome());
                     }
+                    outcomes.add(step.outcome());
                 }
             }
-        } catch (CommandException itsOwnTurn) {
+        } catch (CommandException runsAlone) {
             operation.checkAlive();
         }
         return outcomes;
     }
 
-    /** Locks existing documents, then new ones (which have higher RecordIds), then their keys. */
-    private void lock(CollectionEntry collection, List<Found> found, LockSet locks) {
-        Map<RecordId, Optional<byte[]>> inOrder = new TreeMap<>();
-        List<IndexKey> keys = new ArrayList<>();
-        for (Found each : found) {
-            each.row().ifPresent(row -> inOrder.put(row.id(), DocumentOwnership.shardKey(collection, row.document())));
-            each.fresh().ifPresent(fresh -> {
-                inOrder.put(fresh.id(), fresh.shardKey());
-                keys.addAll(UniqueCheck.toLock(fresh.keys()));
-            });
-        }
-        inOrder.forEach((id, shardKey) -> locks.document(collection.ident(), id, shardKey, operation));
-        if (!keys.isEmpty()) {
-            locks.keys(keys, operation);
-        }
-    }
-
-    /** Finds each document at most once, because a second edit must see the result of the first. */
-    private List<Found> find(Term term, CollectionEntry collection, List<Editor.One> statements) {
-        View view = present.get();
-        Optional<CollectionEntry> seen = view.find(namespace);
+    private List<Step> speculate(Term term, CollectionEntry collection, List<Editor.One> statements) {
+        View stored = present.get();
+        Optional<CollectionEntry> seen = stored.find(namespace);
         parts.checkWrite(operation, namespace, seen);
-        List<Found> found = new ArrayList<>();
-        Map<RecordId, Row> rows = new HashMap<>();
-        if (seen.isEmpty() || seen.get().ident() != collection.ident()) {
-            return found;
+        List<Step> steps = new ArrayList<>();
+        if (seen.isEmpty()
+                || seen.get().ident() != collection.ident()
+                || !seen.get()
+                        .ownership()
+                        .map(Ownership::key)
+                        .equals(collection.ownership().map(Ownership::key))) {
+            return steps;
         }
         seen.get().checkIsCollection();
-        boolean inserts = false;
-        for (Editor.One each : statements) {
-            if (!each.selection().isById(collection)) {
-                break;
+        Overlay overlay = new Overlay();
+        View view = stored.under(overlay, stored.catalog());
+        long start = parts.clock().nanos();
+        long bytes = 0;
+        try {
+            for (Editor.One statement : statements) {
+                CollectionEntry current = view.catalog().get(namespace);
+                Step step = step(term, view, current, statement);
+                if (step.writes() && step.before() == null && current.capped().isPresent()) {
+                    break;
+                }
+                steps.add(step);
+                long written = 0;
+                if (step.writes()) {
+                    ChangeList own = rows(current, step);
+                    view = view.with(LaidChanges.lay(own.soFar(), overlay, view.catalog()));
+                    written = own.bytes();
+                }
+                bytes += Math.max(
+                        written,
+                        step.before() == null ? 0 : step.before().document().size());
+                if (bytes > WriteLimits.PROPOSAL_BYTES || parts.clock().nanos() - start > MAX_EVALUATION_NANOS) {
+                    break;
+                }
             }
-            Optional<Row> row = each.selection().first(view, seen.get());
-            // An earlier statement may insert the missing document.
-            boolean ownTurn = row.map(known -> rows.put(known.id(), known) != null)
-                    .orElse(each.upsert().isPresent() ? collection.capped().isPresent() : inserts);
-            if (ownTurn) {
-                break;
-            }
-            try {
-                Optional<Fresh> fresh = row.isPresent()
-                        ? Optional.empty()
-                        : each.upsert().map(made -> fresh(term, collection, made.get()));
-                inserts |= fresh.isPresent();
-                found.add(new Found(each, row, fresh));
-            } catch (CommandException itsOwnTurn) {
-                break;
-            }
+        } catch (CommandException runsAlone) {
+            operation.checkAlive();
         }
-        return found;
+        return steps;
     }
 
-    private Fresh fresh(Term term, CollectionEntry collection, RawDocument made) {
-        RawDocument document = parts.prepare(collection, made);
-        parts.validators().check(collection, document);
-        return new Fresh(
-                term.nextRecord(collection),
-                document,
-                parts.indexer().keys(collection, document),
-                DocumentOwnership.shardKey(collection, document));
-    }
-
-    /** Evaluates an upsert; empty if it must run alone. Throws DuplicateKey if the document was inserted meanwhile. */
-    private Optional<EditOutcome> insert(UniqueCheck unique, CollectionEntry collection, int place, Fresh fresh) {
-        CollectionEntry now = unique.collection();
-        if (DocumentOwnership.of(now, collection, fresh.shardKey()) != DocumentOwnership.OWNED) {
-            return Optional.empty();
+    private Step step(Term term, View view, CollectionEntry collection, Editor.One statement) {
+        Selection all = statement.selection();
+        Optional<Row> row = new Selection(all.query().limited(1), all.test(), all.context()).first(view, collection);
+        Edit edit = statement.edit();
+        if (row.isEmpty()) {
+            if (statement.upsert().isEmpty()) {
+                return new Step(edit, EditOutcome.NOTHING, null, null, null);
+            }
+            RawDocument document =
+                    parts.prepare(collection, statement.upsert().get().get());
+            parts.validators().check(collection, document);
+            return new Step(
+                    edit, new EditOutcome(document), term.nextRecord(collection), null, image(collection, document));
         }
-        unique.take(fresh.id(), fresh.keys(), List.of());
-        recorded.under(place, changes);
-        changes.insert(now, fresh.id(), fresh.document(), fresh.keys(), true);
-        int size = fresh.document().size();
-        fresh.shardKey().ifPresent(key -> parts.guard().wrote(now, key, size));
-        bytes += size;
-        EditOutcome outcome = new EditOutcome(fresh.document());
-        recorded.did(place, outcome);
-        return Optional.of(outcome);
-    }
-
-    /** Evaluates an edit; empty if it must run alone. */
-    private Optional<EditOutcome> edit(View view, CollectionEntry collection, int place, Found found) {
-        if (found.row().isEmpty()) {
-            recorded.idle(place, EditOutcome.NOTHING);
-            return Optional.of(EditOutcome.NOTHING);
-        }
-        RecordId id = found.row().get().id();
-        RawDocument before = found.row().get().document();
-        Edit edit = found.statement().edit();
-        if (!view.document(collection, id).equals(Optional.of(before))) {
-            return Optional.empty();
-        }
+        RawDocument before = row.get().document();
         Optional<RawDocument> after = edit.applyIn(collection, before);
-        if (!staysHere(collection, before, after)) {
-            return Optional.empty();
+        boolean modifies = edit.modifies(before, after);
+        if (modifies && after.isPresent()) {
+            EditGroup.checkSize(after.get());
+            parts.validators().check(collection, before, after.get());
         }
-        if (!edit.modifies(before, after)) {
-            EditOutcome same = new EditOutcome(1, 0, Optional.empty(), Optional.of(before), after);
-            recorded.idle(place, same);
-            return Optional.of(same);
-        }
-        after.ifPresent(document -> {
-            EditGroup.checkSize(document);
-            parts.validators().check(collection, before, document);
-        });
-        List<DocumentKeys> keysBefore = parts.indexer().keys(collection, before);
-        List<DocumentKeys> keysAfter = after.map(document -> parts.indexer().keys(collection, document))
-                .orElse(List.of());
-        if (takesKeys(keysBefore, keysAfter)) {
-            return Optional.empty();
-        }
-        recorded.under(place, changes);
-        changes.editedBy(edit);
-        if (after.isPresent()) {
-            changes.update(collection, id, before, after.get(), keysBefore, keysAfter, true);
+        return new Step(
+                edit,
+                new EditOutcome(1, modifies ? 1 : 0, Optional.empty(), Optional.of(before), after),
+                row.get().id(),
+                image(collection, before),
+                after.map(document -> image(collection, document)).orElse(null));
+    }
+
+    private Image image(CollectionEntry collection, RawDocument document) {
+        return new Image(
+                document, parts.indexer().keys(collection, document), DocumentOwnership.shardKey(collection, document));
+    }
+
+    /** Returns a step's records and index entries, for the statements that follow it. */
+    private ChangeList rows(CollectionEntry collection, Step step) {
+        ChangeList rows = parts.changes();
+        RecordId id = Objects.requireNonNull(step.id());
+        Image image = step.image();
+        if (step.before() == null) {
+            rows.copy(collection, id, image.document(), image.keys());
+        } else if (step.after() == null) {
+            rows.uncopy(collection, id, image.document(), image.keys());
         } else {
-            changes.delete(collection, id, before, keysBefore, true);
+            rows.copyOver(
+                    collection,
+                    id,
+                    step.before().document(),
+                    image.document(),
+                    step.before().keys(),
+                    image.keys());
         }
-        bytes += before.size() + after.map(RawDocument::size).orElse(0);
-        EditOutcome outcome = new EditOutcome(1, 1, Optional.empty(), Optional.of(before), after);
-        recorded.did(place, outcome);
-        return Optional.of(outcome);
+        return rows;
     }
 
-    private static boolean takesKeys(List<DocumentKeys> before, List<DocumentKeys> after) {
-        List<IndexKey> fresh = new ArrayList<>();
-        for (int i = 0; i < after.size(); i++) {
-            UniqueCheck.toLock(after.get(i), before.get(i).keys(), fresh);
+    /** Locks the documents in RecordId order, then their new unique keys. */
+    private void lock(CollectionEntry collection, List<Step> steps, LockSet locks) {
+        Map<RecordId, Optional<byte[]>> inOrder = new TreeMap<>();
+        List<IndexKey> keys = new ArrayList<>();
+        for (Step step : steps) {
+            if (step.id() != null) {
+                inOrder.putIfAbsent(step.id(), step.image().shardKey());
+            }
+            for (int i = 0; step.after() != null && i < step.after().keys().size(); i++) {
+                UniqueCheck.toLock(
+                        step.after().keys().get(i),
+                        step.before() == null
+                                ? Set.of()
+                                : step.before().keys().get(i).keys(),
+                        keys);
+            }
         }
-        return !fresh.isEmpty();
+        inOrder.forEach((id, shardKey) -> locks.document(collection.ident(), id, shardKey, operation));
+        locks.keys(keys, operation);
     }
 
-    private boolean staysHere(CollectionEntry collection, RawDocument before, Optional<RawDocument> after) {
-        Optional<byte[]> key = DocumentOwnership.shardKey(collection, before);
-        CollectionEntry now =
-                parts.views().catalog().byIdent(collection.ident()).orElse(collection);
-        if (DocumentOwnership.of(now, collection, key) != DocumentOwnership.OWNED) {
-            return false;
-        }
-        if (key.isPresent() && after.isPresent()) {
-            if (!Arrays.equals(
-                    key.get(),
-                    DocumentOwnership.shardKey(collection, after.get()).orElseThrow())) {
+    /** Whether no other writer has changed the document, and it stays under its shard key on this shard. */
+    private boolean isValid(View view, CollectionEntry collection, Step step, boolean firstUse) {
+        Image before = step.before();
+        if (before != null) {
+            if (firstUse
+                    && !view.document(collection, Objects.requireNonNull(step.id()))
+                            .equals(Optional.of(before.document()))) {
                 return false;
             }
-            parts.guard().wrote(now, key.get(), after.get().size());
+            if (!Arrays.equals(
+                    before.shardKey().orElse(null), step.image().shardKey().orElse(null))) {
+                return false;
+            }
         }
-        return true;
+        CollectionEntry now =
+                parts.views().catalog().byIdent(collection.ident()).orElse(collection);
+        return DocumentOwnership.of(now, collection, step.image().shardKey()) == DocumentOwnership.OWNED;
+    }
+
+    private void write(UniqueCheck unique, int place, Step step) {
+        CollectionEntry collection = unique.collection();
+        RecordId id = Objects.requireNonNull(step.id());
+        Image image = step.image();
+        if (step.after() == null) {
+            unique.free(id, image.keys());
+        } else {
+            unique.take(
+                    id,
+                    image.keys(),
+                    step.before() == null ? List.of() : step.before().keys());
+            image.shardKey()
+                    .ifPresent(key -> parts.guard()
+                            .wrote(collection, key, image.document().size()));
+        }
+        recorded.did(place, step.outcome());
+        recorded.under(place, changes);
+        changes.editedBy(step.edit());
+        if (step.before() == null) {
+            changes.insert(collection, id, image.document(), image.keys(), true);
+        } else if (step.after() == null) {
+            changes.delete(collection, id, image.document(), image.keys(), true);
+        } else {
+            changes.update(
+                    collection,
+                    id,
+                    step.before().document(),
+                    image.document(),
+                    step.before().keys(),
+                    image.keys(),
+                    true);
+        }
     }
 }

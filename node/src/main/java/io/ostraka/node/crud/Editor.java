@@ -149,7 +149,7 @@ public final class Editor {
     }
 
     /**
-     * Runs the leading by-{@code _id} statements of a batch in one proposal.
+     * Runs the leading statements of a batch in one proposal.
      *
      * @param recorded indexed by position in the given statements
      * @return the outcomes up to the first statement that must run alone

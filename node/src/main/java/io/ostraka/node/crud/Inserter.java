@@ -172,7 +172,10 @@ public final class Inserter {
             try {
                 int from = next;
                 List<Ready> group = prepare(collection);
+                List<IndexKey> keys = new ArrayList<>();
+                group.forEach(ready -> keys.addAll(UniqueCheck.toLock(ready.keys)));
                 List<RecordId> ids = lock(term, locks, collection, group);
+                locks.keys(keys, operation);
                 ChangeList changes = parts.changes();
                 recorded.session().undo();
                 bytes = 0;
@@ -182,6 +185,9 @@ public final class Inserter {
                 try (PresentView present = recorded.session().present(parts.views());
                         UniqueCheck unique = UniqueCheck.of(present.get(), collection)) {
                     CollectionEntry now = unique.collection();
+                    if (group.size() > 1) {
+                        unique.announce(keys);
+                    }
                     while (evaluated < group.size()) {
                         Ready ready = group.get(evaluated);
                         DocumentOwnership placement = DocumentOwnership.of(now, collection, ready.shardKey);
@@ -284,14 +290,11 @@ public final class Inserter {
 
         private List<RecordId> lock(Term term, LockSet locks, CollectionEntry collection, List<Ready> group) {
             List<RecordId> ids = new ArrayList<>();
-            List<IndexKey> keys = new ArrayList<>();
             for (Ready ready : group) {
                 RecordId id = term.nextRecord(collection);
                 locks.document(collection.ident(), id, ready.shardKey, operation);
                 ids.add(id);
-                keys.addAll(UniqueCheck.toLock(ready.keys));
             }
-            locks.keys(keys, operation);
             return ids;
         }
     }

@@ -6,58 +6,41 @@ import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.INDEX_OPTIONS_CONFLICT;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
-import static java.util.Objects.requireNonNull;
 
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.operation.OperationStats;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.collection.ShardKeyIndexes;
-import io.ostraka.node.lock.IndexKey;
-import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.StoredFormat;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.ChangeList;
-import io.ostraka.node.write.DocumentKeys;
-import io.ostraka.node.write.DocumentOwnership;
 import io.ostraka.node.write.Term;
-import io.ostraka.node.write.UniqueCheck;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.storage.Rows;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Builds and drops indexes. A build locks the collection exclusively only at its start and end. In between it scans
- * records in small batches while writers maintain the new index. Thread-safe.
+ * records in batches while writers maintain the new index. Thread-safe.
  */
 @NullMarked
 public final class IndexWriter {
     /** The result of {@code createIndexes}. */
     public record Created(int before, int after, boolean createdCollection) {}
-
-    private static final String SCAN = "Index Build: scanning collection";
 
     private final WriteParts parts;
 
@@ -234,41 +217,7 @@ public final class IndexWriter {
     }
 
     void build(Namespace namespace, int ident, Operation operation) {
-        RecordId after = null;
-        boolean more = true;
-        long done = 0;
-        while (more) {
-            operation.checkAlive();
-            LockSet locks = parts.terms().current().locks().begin().collection(namespace, false, operation);
-            boolean proposed = false;
-            try {
-                CollectionEntry entry = parts.views().catalog().get(namespace);
-                IndexEntry index = find(entry, ident);
-                reportProgress(entry, done, operation);
-                NavigableMap<RecordId, RawDocument> page = page(entry, after);
-                done += page.size();
-                more = !page.isEmpty();
-                ChangeList changes = parts.changes();
-                if (more) {
-                    after = page.lastKey();
-                    addKeys(locks, entry, index, page, changes, operation);
-                }
-                proposed = true;
-                parts.proposer().propose(locks, changes, operation);
-            } finally {
-                if (!proposed) {
-                    locks.close();
-                }
-            }
-        }
-    }
-
-    /** Reports progress, which concurrent writes must not push beyond the total. */
-    private void reportProgress(CollectionEntry entry, long done, Operation operation) {
-        try (View view = parts.views().open()) {
-            long total = view.totals(entry).documents();
-            operation.examined().works(new OperationStats.Work(SCAN, Math.min(done, total), total));
-        }
+        new IndexBuild(parts, namespace, ident, operation).run();
     }
 
     static IndexEntry find(CollectionEntry entry, int ident) {
@@ -277,58 +226,6 @@ public final class IndexWriter {
                 .findFirst()
                 .orElseThrow(() -> INDEX_BUILD_ABORTED.because(
                         "the index build on %s was aborted: the index was dropped", entry.namespace()));
-    }
-
-    private NavigableMap<RecordId, RawDocument> page(CollectionEntry entry, @Nullable RecordId after) {
-        NavigableMap<RecordId, RawDocument> page = new TreeMap<>();
-        try (View view = parts.views().open();
-                Rows rows = view.records(entry)) {
-            boolean on = after == null ? rows.first() : rows.seek(new RecordStore(entry.ident()).key(after));
-            long bytes = 0;
-            while (on && page.size() < WriteLimits.BACKGROUND_DOCUMENTS && bytes < WriteLimits.PROPOSAL_BYTES) {
-                RecordId id = RecordStore.recordId(rows.key());
-                if (!id.equals(after)) {
-                    page.put(id, RawDocument.of(rows.value()));
-                    bytes += page.get(id).size();
-                }
-                on = rows.next();
-            }
-        }
-        return page;
-    }
-
-    private void addKeys(
-            LockSet locks,
-            CollectionEntry entry,
-            IndexEntry index,
-            Map<RecordId, RawDocument> page,
-            ChangeList changes,
-            Operation operation) {
-        page.forEach(
-                (id, seen) -> locks.document(entry.ident(), id, DocumentOwnership.shardKey(entry, seen), operation));
-        Map<RecordId, DocumentKeys> keys = new TreeMap<>();
-        Map<RecordId, Boolean> owned = new TreeMap<>();
-        List<IndexKey> unique = new ArrayList<>();
-        try (View view = parts.views().open()) {
-            for (RecordId id : page.keySet()) {
-                view.document(entry, id).ifPresent(document -> {
-                    DocumentKeys found = parts.indexer().keys(index, document);
-                    keys.put(id, found);
-                    owned.put(id, View.owns(entry, document));
-                    unique.addAll(UniqueCheck.toLock(List.of(found)));
-                });
-            }
-        }
-        locks.keys(unique, operation);
-        try (View view = parts.views().open();
-                UniqueCheck check = new UniqueCheck(view, entry)) {
-            keys.forEach((id, found) -> {
-                if (requireNonNull(owned.get(id)) && index.isUnique() && index.hasCurrentKeys()) {
-                    check.take(id, List.of(found), List.of());
-                }
-                changes.index(entry, id, found);
-            });
-        }
     }
 
     private void finish(Namespace namespace, List<Integer> idents, Operation operation) {

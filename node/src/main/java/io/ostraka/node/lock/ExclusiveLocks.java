@@ -22,7 +22,7 @@ final class ExclusiveLocks {
 
     private static final class Cell {
         private LockSet holder;
-        private final Deque<Waiter> waiters = new ArrayDeque<>();
+        private final Deque<Waiter> waiters = new ArrayDeque<>(0);
 
         Cell(LockSet holder) {
             this.holder = holder;

@@ -228,7 +228,7 @@ public final class LockSet implements AutoCloseable {
 
     private void concerns(Resource.Document resource, byte[] shardKey) {
         synchronized (shardKeys) {
-            shardKeys.computeIfAbsent(resource, _ -> new ArrayList<>()).add(shardKey);
+            shardKeys.computeIfAbsent(resource, _ -> new ArrayList<>(2)).add(shardKey);
         }
     }
 
@@ -253,9 +253,11 @@ public final class LockSet implements AutoCloseable {
             key(new Resource.Key(only.index(), only.key()), operation);
             return;
         }
-        TreeSet<Resource.Key> sorted = new TreeSet<>();
-        keys.forEach(key -> sorted.add(new Resource.Key(key.index(), key.key())));
-        sorted.forEach(resource -> key(resource, operation));
+        keys.stream()
+                .map(key -> new Resource.Key(key.index(), key.key()))
+                .sorted()
+                .distinct()
+                .forEachOrdered(resource -> key(resource, operation));
     }
 
     private void key(Resource.Key resource, Operation operation) {

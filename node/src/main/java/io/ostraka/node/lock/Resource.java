@@ -1,6 +1,7 @@
 package io.ostraka.node.lock;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import java.util.Arrays;
 
@@ -32,7 +33,7 @@ sealed interface Resource {
 
         @Override
         public int hashCode() {
-            return 31 * index + Arrays.hashCode(key);
+            return 31 * index + KeyString.hash(key);
         }
     }
 }

@@ -85,7 +85,9 @@ public final class MigrationWriter {
         boolean proposed = false;
         try (View view = parts.views().open()) {
             Incoming incoming = new Incoming(term, view, target);
-            changes.forEach(incoming::take);
+            try (KeyLookup _ = incoming.equalIds) {
+                changes.forEach(incoming::take);
+            }
             alongside.forEach(incoming::store);
             incoming.lock(locks, operation);
             proposed = true;
@@ -104,6 +106,7 @@ public final class MigrationWriter {
         private final View view;
         private final CollectionEntry target;
         private final KeyRange range;
+        private final KeyLookup equalIds;
         private final ChangeList changes = new ChangeList(parts.clock().wallMillis(), true);
         /** The documents that this batch has read or written, by {@code _id}. */
         private final Map<KeyString, List<RecordId>> here = new HashMap<>();
@@ -121,6 +124,7 @@ public final class MigrationWriter {
                     .orElseThrow(() ->
                             NAMESPACE_NOT_FOUND.because("'%s' was dropped during the operation", into.namespace()));
             this.range = into.range();
+            equalIds = view.lookup(target.idIndex());
         }
 
         private Optional<RawDocument> present(RecordId id) {
@@ -144,14 +148,12 @@ public final class MigrationWriter {
         /** Finds this migration's records with an {@code _id}; rarely more than one. */
         private List<RecordId> find(KeyString id) {
             List<RecordId> found = new ArrayList<>(1);
-            try (KeyLookup equal = view.lookup(target.idIndex())) {
-                for (boolean on = equal.first(id.bytes()); on; on = equal.next()) {
-                    RecordId record = equal.record();
-                    if (present(record)
-                            .filter(document -> isLeftBehind(target, range, document))
-                            .isPresent()) {
-                        found.add(record);
-                    }
+            for (boolean on = equalIds.first(id.bytes()); on; on = equalIds.next()) {
+                RecordId record = equalIds.record();
+                if (present(record)
+                        .filter(document -> isLeftBehind(target, range, document))
+                        .isPresent()) {
+                    found.add(record);
                 }
             }
             return found;
@@ -232,7 +234,7 @@ public final class MigrationWriter {
      * Deletes orphaned documents in a range. Skips those that are locked, owned, blocked or no longer in the range.
      *
      * @param seen the scanned collection; another of the same name is unaffected
-     * @param ids up to about a hundred records
+     * @param ids the records of one proposal
      * @return the number deleted
      */
     public int deleteUnowned(CollectionEntry seen, KeyRange range, List<RecordId> ids, Operation operation) {

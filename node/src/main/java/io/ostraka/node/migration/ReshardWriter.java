@@ -86,7 +86,9 @@ public final class ReshardWriter {
         boolean proposed = false;
         try (View view = parts.views().open()) {
             Batch batch = new Batch(view);
-            changes.forEach(batch::take);
+            try (KeyLookup _ = batch.equalIds) {
+                changes.forEach(batch::take);
+            }
             batch.store(term, progress);
             proposed = true;
             parts.proposer().propose(locks, batch.changes, operation);
@@ -138,6 +140,7 @@ public final class ReshardWriter {
         private final Map<KeyString, List<RecordId>> here = new HashMap<>();
         private final Map<RecordId, RawDocument> now = new HashMap<>();
         private final List<BsonValue> shared = new ArrayList<>();
+        private final KeyLookup equalIds;
         private int inserted;
         private int updated;
         private int deleted;
@@ -145,6 +148,7 @@ public final class ReshardWriter {
         Batch(View view) {
             this.view = view;
             this.target = view.catalog().get(stream.target);
+            equalIds = view.lookup(target.idIndex());
         }
 
         void take(Copied copied) {
@@ -196,14 +200,12 @@ public final class ReshardWriter {
         /** Finds this donor's records with an {@code _id}; rarely more than one. */
         private List<RecordId> find(KeyString id, BsonValue value) {
             List<RecordId> mine = new ArrayList<>(1);
-            try (KeyLookup equal = view.lookup(target.idIndex())) {
-                for (boolean on = equal.first(id.bytes()); on; on = equal.next()) {
-                    RecordId record = equal.record();
-                    if (record.number() % stream.donors == stream.place) {
-                        mine.add(record);
-                    } else {
-                        shared.add(value);
-                    }
+            for (boolean on = equalIds.first(id.bytes()); on; on = equalIds.next()) {
+                RecordId record = equalIds.record();
+                if (record.number() % stream.donors == stream.place) {
+                    mine.add(record);
+                } else {
+                    shared.add(value);
                 }
             }
             return mine;

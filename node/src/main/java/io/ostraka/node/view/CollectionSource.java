@@ -8,11 +8,10 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.query.plan.PlannedIndex;
-import io.ostraka.storage.IndexStore;
+import io.ostraka.storage.RecordScan;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +25,10 @@ public final class CollectionSource implements TailedSource {
             KeyString.builder().add(new BsonMinKey(), false).before(),
             KeyString.builder().add(new BsonMaxKey(), false).after());
 
+    private static final int CHECKS_BEFORE_SHORTCUT = 32;
+
+    private long ownershipChecks;
+    private boolean ownsAll;
     private final View view;
     private final CollectionEntry collection;
     private final boolean counted;
@@ -92,11 +95,25 @@ public final class CollectionSource implements TailedSource {
     }
 
     private Walk<Stored> byRecord(boolean backwards) {
+        if (!backwards) {
+            return recordsAfter(Optional.empty());
+        }
         Rows rows = view.records(collection);
-        return new RecordWalk(rows, backwards) {
+        return new Walk<>() {
+            private boolean started;
+            private boolean ended;
+
             @Override
-            boolean start() {
-                return backwards ? rows.last() : rows.first();
+            public Stored next() {
+                ended = ended || !(started ? rows.previous() : rows.last());
+                started = true;
+                return ended ? null : new Stored(RecordStore.recordId(rows.key()), RawDocument.of(rows.value()));
+            }
+
+            @Override
+            public void close() {
+                ended = true;
+                rows.close();
             }
         };
     }
@@ -108,64 +125,37 @@ public final class CollectionSource implements TailedSource {
 
     @Override
     public Walk<Stored> recordsAfter(Optional<RecordId> last) {
-        if (last.isEmpty()) {
-            return byRecord(false);
-        }
-        Rows rows = view.records(collection);
-        byte[] key = new RecordStore(collection.ident()).key(last.get());
-        return new RecordWalk(rows, false) {
+        RecordScan scan = new RecordScan(
+                view.store(),
+                new RecordStore(collection.ident()),
+                last.map(RecordId::number).orElse(0L));
+        return new Walk<>() {
             @Override
-            boolean start() {
-                return rows.seek(key) && (!Arrays.equals(rows.key(), key) || rows.next());
+            public Stored next() {
+                byte[] document = scan.next();
+                return document == null ? null : new Stored(scan.id(), RawDocument.of(document));
+            }
+
+            @Override
+            public void close() {
+                scan.close();
             }
         };
-    }
-
-    private abstract static class RecordWalk extends RowWalk<Stored> {
-        private final Rows rows;
-
-        RecordWalk(Rows rows, boolean backwards) {
-            super(rows, backwards);
-            this.rows = rows;
-        }
-
-        @Override
-        Stored row() {
-            return new Stored(RecordStore.recordId(rows.key()), RawDocument.of(rows.value()));
-        }
     }
 
     @Override
     public Walk<Entry> entries(IndexDefinition definition, IndexKeyRange range, boolean backwards) {
+        return entries(definition, List.of(range), backwards, true);
+    }
+
+    @Override
+    public Walk<Entry> entries(
+            IndexDefinition definition, List<IndexKeyRange> ranges, boolean backwards, boolean keys) {
         IndexEntry index = collection.index(definition.name()).orElseThrow();
         if (counted && used.add(index.ident())) {
             view.used(index);
         }
-        IndexStore store = new IndexStore(index.ident());
-        byte[] low = store.from(range.low());
-        byte[] high = store.from(range.high());
-        Rows rows = view.entries(index);
-        return new RowWalk<>(rows, backwards) {
-            @Override
-            boolean start() {
-                if (!backwards) {
-                    return rows.seek(low);
-                }
-                return rows.seekBack(high);
-            }
-
-            @Override
-            boolean isWithin() {
-                byte[] key = rows.key();
-                return backwards ? Arrays.compareUnsigned(key, low) >= 0 : Arrays.compareUnsigned(key, high) < 0;
-            }
-
-            @Override
-            Entry row() {
-                byte[] key = rows.key();
-                return new Entry(IndexStore.keyString(key), rows.value(), IndexStore.recordId(key));
-            }
-        };
+        return new IndexRangeScan(view, index, ranges, backwards, keys);
     }
 
     @Override
@@ -175,47 +165,9 @@ public final class CollectionSource implements TailedSource {
 
     @Override
     public boolean owns(RawDocument document) {
-        return View.owns(collection, document);
-    }
-
-    /** A walk over rows. */
-    private abstract static class RowWalk<T> implements Walk<T> {
-        private final Rows rows;
-        private final boolean backwards;
-        private boolean started;
-        private boolean ended;
-
-        RowWalk(Rows rows, boolean backwards) {
-            this.rows = rows;
-            this.backwards = backwards;
+        if (++ownershipChecks == CHECKS_BEFORE_SHORTCUT) {
+            ownsAll = view.hasNoOrphans(collection);
         }
-
-        abstract boolean start();
-
-        boolean isWithin() {
-            return true;
-        }
-
-        abstract T row();
-
-        @Override
-        public T next() {
-            if (ended) {
-                return null;
-            }
-            boolean on = !started ? start() : backwards ? rows.previous() : rows.next();
-            started = true;
-            if (!on || !isWithin()) {
-                ended = true;
-                return null;
-            }
-            return row();
-        }
-
-        @Override
-        public void close() {
-            ended = true;
-            rows.close();
-        }
+        return ownsAll || View.owns(collection, document);
     }
 }

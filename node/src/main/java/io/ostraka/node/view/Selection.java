@@ -60,7 +60,7 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
         List<PlanNode> plans = Planner.candidates(
                 allowed.isPresent() ? query.unhinted() : query,
                 allowed.orElse(indexes),
-                shardKey(collection),
+                mayAvoidFetching() && view.hasNoOrphans(collection) ? Optional.empty() : shardKey(collection),
                 context.limits());
         PlanChoice choice = PlanChoice.of(plans, query, view, collection, context);
         checkIndexed(choice, collection);
@@ -170,11 +170,6 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
         }
     }
 
-    /** Whether the document of an {@code _id} is asked for, and nothing else. */
-    public boolean isById(CollectionEntry collection) {
-        return id(collection).isPresent();
-    }
-
     /** What is looked for, where nothing but an {@code _id} is asked for. */
     private Optional<KeyString> id(CollectionEntry collection) {
         boolean plain = query.hint().isEmpty() && query.projection().isEmpty() && query.skip() == 0;
@@ -199,5 +194,13 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
                 .map(ownership -> ownership.key().defaults().isEmpty()
                         ? IndexDefinition.fields(RawDocument.of(ownership.key().pattern()))
                         : List.of(IndexField.OF_DOCUMENTS));
+    }
+
+    /** Whether an index alone might answer part of the query if there were no shard filter. */
+    private boolean mayAvoidFetching() {
+        return query.countOnly()
+                || query.read().isPresent()
+                || query.skip() > 0
+                || query.projection().isPresent();
     }
 }

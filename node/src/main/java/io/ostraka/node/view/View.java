@@ -166,4 +166,12 @@ public final class View implements AutoCloseable {
     public void close() {
         closing.run();
     }
+
+    /** Whether this shard is known to own every document of the collection in this snapshot. */
+    public boolean hasNoOrphans(CollectionEntry collection) {
+        return collection
+                .ownership()
+                .map(ownership -> learned.orphans().hasNoOrphans(this, collection, ownership))
+                .orElse(true);
+    }
 }

@@ -23,7 +23,7 @@ public final class Views {
     private final Engine engine;
     private final Applier applier;
     private final Learned learned =
-            new Learned(new IndexUses(), new CollectionScans(), new PlanCache(), new FoundRecords());
+            new Learned(new IndexUses(), new CollectionScans(), new PlanCache(), new FoundRecords(), new OrphanCheck());
 
     private volatile Map<Namespace, ShownCollection> shown = Map.of();
 

@@ -17,6 +17,7 @@ import io.ostraka.node.change.OplogRow;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -212,19 +213,27 @@ public final class ChangeList {
         for (int i = 0; i < keysAfter.size(); i++) {
             Set<KeyString> old = keysBefore.get(i).keys();
             DocumentKeys now = keysAfter.get(i);
+            if (old.size() == 1
+                    && now.keys().size() == 1
+                    && isSame(old.iterator().next(), now.keys().iterator().next())) {
+                add(collection, now, List.of(), id);
+                continue;
+            }
+            Map<KeyString, byte[]> oldTypes = new HashMap<>();
             for (KeyString key : old) {
+                oldTypes.put(key, key.typeBits());
                 if (!now.keys().contains(key)) {
                     remove(now, key, id);
                 }
             }
             // Equal keys may still differ in their type bits: those are written again.
-            List<KeyString> fresh = new ArrayList<>();
-            for (KeyString key : now.keys()) {
-                if (!old.contains(key) || old.stream().noneMatch(had -> isSame(had, key))) {
-                    fresh.add(key);
-                }
-            }
-            add(collection, now, fresh, id);
+            add(
+                    collection,
+                    now,
+                    now.keys().stream()
+                            .filter(key -> !Arrays.equals(oldTypes.get(key), key.typeBits()))
+                            .toList(),
+                    id);
         }
         count(collection, DocumentSum.of(after).minus(DocumentSum.of(before)), owned);
         return at;

@@ -15,7 +15,11 @@ import io.ostraka.query.index.IndexField;
 import io.ostraka.storage.KeyLookup;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +43,9 @@ public final class UniqueCheck implements AutoCloseable {
     private final Map<Taken, RecordId> freed = new HashMap<>();
     // One an index for all documents of the proposal: opening one costs more than moving it.
     private final Map<Integer, KeyLookup> looks = new HashMap<>();
+
+    /** The indexes that hold none of the announced keys. */
+    private final Set<Integer> vacant = new HashSet<>();
 
     public UniqueCheck(View view, CollectionEntry collection) {
         this.view = view;
@@ -118,6 +125,9 @@ public final class UniqueCheck implements AutoCloseable {
         if (taker != null && !taker.equals(own)) {
             return true;
         }
+        if (vacant.contains(index.ident())) {
+            return false;
+        }
         KeyLookup equal = looks.computeIfAbsent(index.ident(), _ -> view.lookup(index));
         for (boolean on = equal.first(key.bytes()); on; on = equal.next()) {
             RecordId id = equal.record();
@@ -191,5 +201,22 @@ public final class UniqueCheck implements AutoCloseable {
                 yield value.equals(new BsonString("")) ? "\"\"" : json.substring(6, json.length() - 1);
             }
         };
+    }
+
+    /** Announces all keys that will be taken. One seek per index then covers keys that ascend beyond the stored ones. */
+    public void announce(List<IndexKey> keys) {
+        Comparator<byte[]> order = Arrays::compareUnsigned;
+        for (IndexEntry index : collection.indexes()) {
+            List<byte[]> own = keys.stream()
+                    .filter(key -> key.index() == index.ident())
+                    .map(IndexKey::key)
+                    .toList();
+            if (own.size() > 1
+                    && index.hasCurrentKeys()
+                    && looks.computeIfAbsent(index.ident(), _ -> view.lookup(index))
+                            .isEmpty(Collections.min(own, order), Collections.max(own, order))) {
+                vacant.add(index.ident());
+            }
+        }
     }
 }

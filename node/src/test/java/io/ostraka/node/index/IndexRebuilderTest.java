@@ -47,7 +47,7 @@ class IndexRebuilderTest {
                     changes.catalog(new CatalogChange.DropIndex(existing.get().ident(), index.ident()));
                     changes.catalog(new CatalogChange.PutIndex(
                             existing.get().ident(),
-                            new IndexEntry(term.nextIdent(), index.definition(), index.state(), 0, "1.0")));
+                            new IndexEntry(term.nextIdent(), index.definition(), index.state(), 0, "1.0", 0)));
                 }
                 return true;
             });

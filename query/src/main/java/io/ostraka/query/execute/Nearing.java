@@ -89,16 +89,14 @@ final class Nearing extends Operator {
                         around.intersect(looked.complement()),
                         context.limits().scanRangesMax());
         looked = looked.union(around);
-        for (IndexKeyRange range : bounds.ranges()) {
-            look(range);
-        }
+        look(bounds.ranges());
         // Where the cells do not bound the ranges everything has been seen.
         boolean all = bounds.bounded() <= node.part() && !bounds.ranges().isEmpty();
         reached = all || distance >= farthest ? Double.POSITIVE_INFINITY : distance;
     }
 
-    private void look(IndexKeyRange range) {
-        try (Source.Walk<Source.Entry> entries = source.entries(node.index(), range, false)) {
+    private void look(List<IndexKeyRange> ranges) {
+        try (Source.Walk<Source.Entry> entries = source.entries(node.index(), ranges, false, false)) {
             for (Source.Entry entry = entries.next(); entry != null; entry = entries.next()) {
                 context.interruption().check();
                 counters.oneKey();

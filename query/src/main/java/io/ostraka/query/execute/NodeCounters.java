@@ -124,6 +124,7 @@ public final class NodeCounters {
                 document.put("chunkSkips", number(children.getFirst().returned - returned));
             case PlanNode.Count _ -> document.put("nCounted", number(children.getFirst().returned));
             case PlanNode.Eof _,
+                    PlanNode.RandomRecords _,
                     PlanNode.Or _,
                     PlanNode.SortMerge _,
                     PlanNode.Sort _,

@@ -61,7 +61,7 @@ final class Scans {
         private final Source source;
         private final RunContext context;
         private final NodeCounters counters;
-        private final Iterator<IndexKeyRange> ranges;
+        private final List<IndexKeyRange> ranges;
         private final boolean[] descending;
         /** Whether one document may have several entries: for its arrays, or for each of its paths. */
         private final boolean repeats;
@@ -81,25 +81,23 @@ final class Scans {
             this.seen = new SeenRecords(context);
             this.descending = scan.index().descending();
             this.repeats = scan.multikey() != 0 || scan.index().method() instanceof AccessMethod.Wildcard;
-            this.ranges = (scan.backwards()
-                            ? scan.bounds().ranges().reversed()
-                            : scan.bounds().ranges())
-                    .iterator();
+            this.ranges = scan.backwards()
+                    ? scan.bounds().ranges().reversed()
+                    : scan.bounds().ranges();
         }
 
         @Override
         public Row next() {
             while (true) {
                 if (entries == null) {
-                    if (!ranges.hasNext()) {
+                    if (ranges.isEmpty()) {
                         return null;
                     }
-                    entries = source.entries(scan.index(), ranges.next(), scan.backwards());
+                    entries = source.entries(scan.index(), ranges, scan.backwards(), keys);
                 }
                 Source.Entry entry = entries.next();
                 if (entry == null) {
-                    closeRange();
-                    continue;
+                    return null;
                 }
                 context.interruption().check();
                 counters.oneKey();
@@ -123,13 +121,9 @@ final class Scans {
         @Override
         public void close() {
             seen.close();
-            closeRange();
-        }
 
-        private void closeRange() {
             if (entries != null) {
                 entries.close();
-                entries = null;
             }
         }
     }
@@ -182,6 +176,20 @@ final class Scans {
             if (entries != null) {
                 entries.close();
             }
+        }
+    }
+
+    static final class OfList extends Operator {
+        private final Iterator<RecordId> ids;
+
+        OfList(List<RecordId> ids) {
+            super(List.of());
+            this.ids = ids.iterator();
+        }
+
+        @Override
+        public Row next() {
+            return ids.hasNext() ? new Row(ids.next(), RawDocument.EMPTY) : null;
         }
     }
 }

@@ -4,6 +4,8 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexKeyRange;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -40,4 +42,30 @@ public interface Source {
 
     /** Whether this shard owns a document. True everywhere where the collection is not sharded. */
     boolean owns(RawDocument document);
+
+    /** Scans several ranges in the given order. Without {@code keys}, only the record IDs of the entries are defined. */
+    default Walk<Entry> entries(IndexDefinition index, List<IndexKeyRange> ranges, boolean backwards, boolean keys) {
+        Iterator<IndexKeyRange> remaining = ranges.iterator();
+        return new Walk<>() {
+            private Walk<Entry> current;
+
+            @Override
+            public Entry next() {
+                Entry entry = current == null ? null : current.next();
+                while (entry == null && remaining.hasNext()) {
+                    close();
+                    current = entries(index, remaining.next(), backwards);
+                    entry = current.next();
+                }
+                return entry;
+            }
+
+            @Override
+            public void close() {
+                if (current != null) {
+                    current.close();
+                }
+            }
+        };
+    }
 }

@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.TextFilters;
+import io.ostraka.query.index.IndexField;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
@@ -18,6 +19,7 @@ final class TextMatching extends Operator {
     private final NodeCounters counters;
     private final DocumentTest filter;
     private final TextQuery.Match match;
+    private final boolean mustMatch;
 
     TextMatching(
             PlanNode.TextMatch node, Source.Walk<Row> input, Source source, RunContext context, NodeCounters counters) {
@@ -27,6 +29,11 @@ final class TextMatching extends Operator {
         this.counters = counters;
         filter = FilterCompiler.compile(node.filter(), context);
         match = node.text().query().match(TextFilters.rules(node.text()));
+        boolean scansStems = node.input() instanceof PlanNode.IndexScan scan
+                && scan.bounds().over().stream()
+                        .limit(scan.bounds().bounded())
+                        .anyMatch(field -> field.kind() == IndexField.Kind.TEXT);
+        mustMatch = node.required() && !(scansStems && match.isDecidedByIndex());
     }
 
     @Override
@@ -37,8 +44,8 @@ final class TextMatching extends Operator {
             if (document.isEmpty() || !filter.test(document.get())) {
                 continue;
             }
-            Optional<Double> score = node.required() || node.scored() ? match.score(document.get()) : Optional.empty();
-            if (node.required() && score.isEmpty()) {
+            Optional<Double> score = mustMatch || node.scored() ? match.score(document.get()) : Optional.empty();
+            if (mustMatch && score.isEmpty()) {
                 continue;
             }
             return new Row(

@@ -112,6 +112,10 @@ public final class IndexKeys {
         if (partial.isPresent() && !partial.get().test(document)) {
             return new Keys(List.of(), 0);
         }
+        KeyString single = withoutArrays(document);
+        if (single != null) {
+            return new Keys(List.of(single), 0);
+        }
         Run run = new Run();
         Place[] places = new Place[fields.size()];
         for (int i = 0; i < places.length; i++) {
@@ -129,6 +133,24 @@ public final class IndexKeys {
         }
         run.expand(places);
         return new Keys(run.keys.values(), run.multikey);
+    }
+
+    /** Returns the only key if every field is present and no path meets an array; otherwise null. */
+    private KeyString withoutArrays(RawDocument document) {
+        KeyStringBuilder key = KeyString.builder();
+        for (int i = 0; i < derived.length; i++) {
+            IndexField field = fields.get(i);
+            RawCursor value = derived[i] == null ? field.path().find(document) : null;
+            if (value == null || value.isArray()) {
+                return null;
+            }
+            if (field.isHashed()) {
+                key.addLong(hash(value, absent[i], field.hashVersion()), false);
+            } else {
+                key.add(collation.fold(value), field.isDescending());
+            }
+        }
+        return key.build();
     }
 
     private enum Kind {

@@ -106,6 +106,19 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
         return new Pipeline(stages);
     }
 
+    /** Parses a pipeline and reorders it for execution. */
+    public static Pipeline optimized(List<RawDocument> documents, Variables variables) {
+        Pipeline parsed = parse(documents, variables);
+        if (parsed.stages.size() < 2
+                || parsed.hasOwnDocuments()
+                || !parsed.metadata().isEmpty()) {
+            return parsed;
+        }
+        List<Stage> stages = Optimizer.optimize(parsed.stages, variables);
+        // A shard must still accept it, and each limited sort is sent as two stages.
+        return stages.size() <= STAGES_MAX / 2 ? new Pipeline(stages) : parsed;
+    }
+
     /** Lets sorts and samples tell what later stages want to know of them. */
     private static void tellOfStages(List<Stage> stages) {
         boolean sorted = false;
@@ -160,7 +173,7 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
         return WindowParser.OPERATORS;
     }
 
-    private static List<Stage> stage(BsonDocument document, Variables variables) {
+    static List<Stage> stage(BsonDocument document, Variables variables) {
         if (document.size() != 1) {
             throw STAGE_NOT_SINGLE_FIELD.because(
                     "A pipeline stage specification object must contain exactly one field.");
@@ -442,7 +455,7 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
     }
 
     /** A sort needs no more documents than a limit right behind it, or behind a skip, lets through. */
-    private static Stage.Sort withLimit(Stage.Sort sort, List<Stage> tail) {
+    static Stage.Sort withLimit(Stage.Sort sort, List<Stage> tail) {
         long skipped = 0;
         for (Stage stage : tail) {
             if (stage instanceof Stage.Skip(var count)) {

@@ -250,7 +250,7 @@ final class StageParser {
         if (Values.toLong(size) < 0) {
             throw SAMPLE_NOT_POSITIVE.because("size argument to $sample must not be negative");
         }
-        return new Stage.Sample(Values.toLong(size), part(argument.asDocument().get(Stage.PART)), false);
+        return new Stage.Sample(Values.toLong(size), part(argument.asDocument().get(Stage.PART)), false, 0);
     }
 
     private static Stage.Group.Part part(BsonValue named) {

@@ -15,6 +15,7 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.group.BucketAutoExecutor;
 import io.ostraka.query.group.GroupExecutor;
+import io.ostraka.query.join.CachedReads;
 import io.ostraka.query.join.GraphLookupExecutor;
 import io.ostraka.query.join.LookupStream;
 import io.ostraka.query.join.UnionStream;
@@ -33,6 +34,7 @@ import io.ostraka.query.window.DensifyExecutor;
 import io.ostraka.query.window.WindowExecutor;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.bson.BsonDouble;
@@ -103,8 +105,10 @@ final class StageStreams {
                 FacetRun run = new FacetRun(facet, context);
                 yield later(input, () -> run.run(input), run);
             }
-            case Stage.GraphLookup lookup ->
-                mapping(input, document -> GraphLookupExecutor.apply(lookup, document, context));
+            case Stage.GraphLookup lookup -> {
+                RunContext cached = CachedReads.in(context);
+                yield mapping(input, document -> GraphLookupExecutor.apply(lookup, document, cached));
+            }
             case Stage.Lookup lookup -> new LookupStream(lookup, input, context);
             case Stage.Redact redact -> redacting(redact, input, context);
             case Stage.UnionWith union -> new UnionStream(union, input, context);
@@ -281,10 +285,11 @@ final class StageStreams {
         }
 
         boolean drawn = sample.part() == Stage.Group.Part.COMBINE;
+        DoubleSupplier random =
+                sample.population() > 0 ? lowestOf(sample.population(), context) : context.random()::nextDouble;
         boolean keepsLot = sample.part() == Stage.Group.Part.PARTIAL || sample.tells() && !drawn;
         BlockingStage.forEach(input, context, document -> {
-            BsonValue lot =
-                    drawn ? document.get(LOT) : new BsonDouble(context.random().nextDouble());
+            BsonValue lot = drawn ? document.get(LOT) : new BsonDouble(random.getAsDouble());
             RawCursor own = drawn ? document.find(DRAWN) : null;
             if (drawn && (lot == null || own == null || !own.isDocument())) {
                 throw BAD_VALUE.because("A merging $sample received documents that are not partial sample results");
@@ -322,5 +327,19 @@ final class StageStreams {
         return value.asArray().stream()
                 .map(each -> RawDocument.of(each.asDocument()))
                 .iterator();
+    }
+
+    /** Generates, in ascending order, the lowest of {@code population} uniform values, which weights shards by their size. */
+    private static DoubleSupplier lowestOf(long population, RunContext context) {
+        return new DoubleSupplier() {
+            private long remaining = population;
+            private double above = 1;
+
+            @Override
+            public double getAsDouble() {
+                above *= Math.pow(context.random().nextDouble(), 1.0 / remaining--);
+                return 1 - above;
+            }
+        };
     }
 }

@@ -36,7 +36,9 @@ final class PlanEnd {
             plan = new PlanNode.Sort(plan, query.sort(), Math.max(0, needed));
         }
         if (query.skip() > 0) {
-            plan = new PlanNode.Skip(plan, query.skip());
+            plan = plan instanceof PlanNode.Fetch(var entries, var filter) && filter.isEverything()
+                    ? new PlanNode.Fetch(new PlanNode.Skip(entries, query.skip()), filter)
+                    : new PlanNode.Skip(plan, query.skip());
         }
         if (query.limit() > 0) {
             plan = new PlanNode.Limit(plan, query.limit());

@@ -1,5 +1,6 @@
 package io.ostraka.query.plan;
 
+import io.ostraka.core.key.RecordId;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.geo.Near;
@@ -14,6 +15,9 @@ import java.util.Optional;
 public sealed interface PlanNode {
     /** No collection, or a filter that nothing can match. */
     record Eof() implements PlanNode {}
+
+    /** Records that were drawn at random, without their documents. */
+    record RandomRecords(List<RecordId> ids) implements PlanNode {}
 
     record CollectionScan(Filter filter, boolean backwards) implements PlanNode {}
 
@@ -105,7 +109,8 @@ public sealed interface PlanNode {
     /** What this takes rows from, in order. */
     default List<PlanNode> children() {
         return switch (this) {
-            case Eof _, CollectionScan _, IndexScan _, IdLookup _, DistinctScan _, GeoNear _ -> List.of();
+            case Eof _, RandomRecords _, CollectionScan _, IndexScan _, IdLookup _, DistinctScan _, GeoNear _ ->
+                List.of();
             case Or(var inputs) -> inputs;
             case SortMerge(var inputs, var unused) -> inputs;
             case Fetch fetch -> List.of(fetch.input());

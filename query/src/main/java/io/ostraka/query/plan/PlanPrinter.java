@@ -23,6 +23,7 @@ public final class PlanPrinter {
     /** The name explain gives a node. */
     public static String stage(PlanNode node) {
         return switch (node) {
+            case PlanNode.RandomRecords _ -> "MULTI_ITERATOR";
             case PlanNode.Eof _ -> "EOF";
             case PlanNode.CollectionScan _ -> "COLLSCAN";
             case PlanNode.IndexScan _ -> "IXSCAN";
@@ -112,7 +113,11 @@ public final class PlanPrinter {
                     var unused3,
                     var unused4,
                     var unused5) -> document.put("transformBy", projection.source());
-            case PlanNode.Eof _, PlanNode.ShardingFilter _, PlanNode.Or _, PlanNode.Count _ -> {}
+            case PlanNode.Eof _,
+                    PlanNode.RandomRecords _,
+                    PlanNode.ShardingFilter _,
+                    PlanNode.Or _,
+                    PlanNode.Count _ -> {}
         }
         return document;
     }
@@ -229,7 +234,11 @@ public final class PlanPrinter {
             case PlanNode.Limit(var unused, var count) -> text.append(' ').append(count);
             case PlanNode.Project(var unused, var projection, var unused2, var unused3, var unused4, var unused5) ->
                 text.append(' ').append(projection.source().toJson());
-            case PlanNode.Eof _, PlanNode.ShardingFilter _, PlanNode.Or _, PlanNode.Count _ -> {}
+            case PlanNode.Eof _,
+                    PlanNode.RandomRecords _,
+                    PlanNode.ShardingFilter _,
+                    PlanNode.Or _,
+                    PlanNode.Count _ -> {}
         }
         text.append('\n');
         node.children().forEach(child -> tree(child, indent + "  ", text));

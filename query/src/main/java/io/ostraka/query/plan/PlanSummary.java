@@ -19,6 +19,7 @@ public final class PlanSummary {
 
     private static void collect(PlanNode node, boolean counts, Set<String> leaves) {
         switch (node) {
+            case PlanNode.RandomRecords _ -> leaves.add("MULTI_ITERATOR");
             case PlanNode.Eof _ -> leaves.add("EOF");
             case PlanNode.CollectionScan _ -> leaves.add("COLLSCAN");
             case PlanNode.IdLookup _ -> leaves.add("IDHACK");

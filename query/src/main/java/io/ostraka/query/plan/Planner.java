@@ -260,6 +260,13 @@ public final class Planner {
     private PlanNode over(Candidate candidate) {
         boolean decided = candidate.decides(candidates.bounded());
         boolean sorted = query.sort().isEmpty() || candidate.isSorted();
+        if (decided
+                && sorted
+                && shardKey.isEmpty()
+                && query.metadata().isEmpty()
+                && query.read().filter(Set::isEmpty).isPresent()) {
+            return end.finish(candidate.scan(false), true);
+        }
         if (decided && sorted && isCovered(candidate)) {
             return end.finish(end.owned(candidate.scan(true)), true);
         }

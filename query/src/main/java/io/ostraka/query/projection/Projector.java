@@ -23,6 +23,11 @@ import java.util.Set;
 
 /** A projection made ready. Copies raw elements; decodes only what expressions name. Safe for many threads. */
 public final class Projector {
+    private static final int FEW_FIELDS = 16;
+
+    /** The fields of a projection that only keeps a few top-level fields; otherwise null. */
+    private final String[] keptNames;
+
     private final Projection projection;
     private final RunContext context;
     private final Map<Node, DocumentTest> matchers = new IdentityHashMap<>();
@@ -34,6 +39,28 @@ public final class Projector {
         this.projection = projection;
         this.context = context;
         prepare(projection.root(), "", filter);
+        keptNames = projection.mode() == Mode.INCLUSION
+                        && projection.isSimple()
+                        && projection.root().fields().size() <= FEW_FIELDS
+                ? projection.root().fields().entrySet().stream()
+                        .filter(field -> field.getValue() instanceof Projection.Keep)
+                        .map(Map.Entry::getKey)
+                        .toArray(String[]::new)
+                : null;
+    }
+
+    private RawDocument keep(RawDocument document) {
+        RawBuilder out = new RawBuilder(Math.min(document.size(), 128));
+        for (RawCursor field = document.cursor(); field.next(); ) {
+            boolean kept = Metadata.isField(field);
+            for (int i = 0; i < keptNames.length && !kept; i++) {
+                kept = field.nameEquals(keptNames[i]);
+            }
+            if (kept) {
+                out.element(field);
+            }
+        }
+        return out.build();
     }
 
     /** @param filter the query whose matches a positional projection shows */
@@ -57,6 +84,9 @@ public final class Projector {
     }
 
     public RawDocument apply(RawDocument document) {
+        if (keptNames != null) {
+            return keep(document);
+        }
         Run run = new Run(document, new RawBuilder(document.size()));
         run.fields(positional == null ? document : narrowed(document, 0, document), projection.root(), true);
         return run.out.build();

@@ -269,15 +269,17 @@ public sealed interface Stage {
     /** {@code $replaceRoot} and {@code $replaceWith}. */
     record ReplaceRoot(Expression newRoot, BsonValue source) implements Stage {}
 
-    /** {@code $sample}. When it is split, shards assign random values and the merger keeps the lowest. */
-    record Sample(long count, Group.Part part, boolean tells) implements Stage {
+    /** {@code $sample}. When it is split, shards assign random values and the merger keeps the lowest.
+     * A positive {@code population} means that the input is already a random sample of that many documents.
+     */
+    record Sample(long count, Group.Part part, boolean tells, long population) implements Stage {
         public Sample as(Group.Part other) {
-            return new Sample(count, other, tells);
+            return new Sample(count, other, tells, population);
         }
 
         /** Returns this stage with the random values exposed as metadata. */
         public Sample telling() {
-            return new Sample(count, part, true);
+            return new Sample(count, part, true, population);
         }
     }
 

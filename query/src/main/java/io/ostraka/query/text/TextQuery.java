@@ -112,6 +112,16 @@ public record TextQuery(String search, Optional<String> language, boolean caseSe
             parts = parts(rules);
         }
 
+        /** Whether every document with an index entry for one of the stems matches. */
+        public boolean isDecidedByIndex() {
+            return !caseSensitive
+                    && !diacriticSensitive
+                    && parts.phrases.isEmpty()
+                    && parts.refused.isEmpty()
+                    && parts.refusedPhrases.isEmpty()
+                    && parts.stems.stream().allMatch(stem -> TextStems.key(stem).equals(stem));
+        }
+
         /** How well a document matches, from above 0; nothing where it does not. */
         public Optional<Double> score(RawDocument document) {
             Set<String> phrasesLeft = new HashSet<>(parts.phrases);

@@ -96,9 +96,10 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
     private void write(AggregateRequest request, Operation operation) {
         operation.checkMayOutput();
         Variables variables = Variables.of(request.let(), services.context(operation));
-        Stage writer = Pipeline.parse(request.pipeline(), variables).writer().orElseThrow();
+        Stage writer =
+                Pipeline.optimized(request.pipeline(), variables).writer().orElseThrow();
         AggregateRequest reading = request.withoutLast();
-        Pipeline pipeline = Pipeline.parse(reading.pipeline(), variables);
+        Pipeline pipeline = Pipeline.optimized(reading.pipeline(), variables);
         try (DocumentStream documents = pipeline.hasOwnDocuments()
                 ? ofOutside(reading, pipeline, new StreamCursor.Current(operation), operation)
                 : ShownView.reading(
@@ -121,7 +122,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
 
     private OpenCursor asSent(AggregateRequest request, Operation operation) {
         Variables variables = Variables.of(request.let(), services.context(operation));
-        Pipeline pipeline = Pipeline.parse(request.pipeline(), variables);
+        Pipeline pipeline = Pipeline.optimized(request.pipeline(), variables);
         return pipeline.hasOwnDocuments()
                 ? new StreamCursor(operation, current -> ofOutside(request, pipeline, current, operation))
                 : ofCollection(request, pipeline, Sent.own(request, variables, operation), operation);
@@ -130,7 +131,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
     private OpenCursor inPlaceOf(AggregateRequest request, ShownView view, Operation operation) {
         Variables variables = Variables.of(request.let(), services.context(operation));
         AggregateRequest under = view.under(request);
-        Pipeline pipeline = Pipeline.parse(under.pipeline(), variables);
+        Pipeline pipeline = Pipeline.optimized(under.pipeline(), variables);
         return ofCollection(under, pipeline, Sent.instead(under, variables, operation), operation);
     }
 
@@ -138,7 +139,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
     DocumentStream documents(AggregateRequest request, ShownView view, Operation operation) {
         Variables variables = Variables.of(request.let(), services.context(operation));
         AggregateRequest under = view.under(request);
-        Pipeline pipeline = Pipeline.parse(under.pipeline(), variables);
+        Pipeline pipeline = Pipeline.optimized(under.pipeline(), variables);
         return documents(under, pipeline, Sent.instead(under, variables, operation), operation);
     }
 
@@ -196,7 +197,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
             StreamCursor.Current current) {
         Operation operation = current.operation();
         Variables variables = Variables.of(let, services.context(operation));
-        Pipeline pipeline = Pipeline.parse(stages, variables);
+        Pipeline pipeline = Pipeline.optimized(stages, variables);
         if (collection.isEmpty()) {
             return pipeline.open(DocumentStream.of(List.of()), context(database, collation, current));
         }
@@ -208,7 +209,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
             return half(
                     database,
                     source,
-                    Pipeline.parse(all, variables),
+                    Pipeline.optimized(all, variables),
                     Sent.foreign(source, all, variables, collation, operation),
                     operation);
         });

@@ -126,7 +126,7 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
     private RawDocument overCollection(
             AggregateRequest request, RawDocument sent, ExplainRequest.Verbosity verbosity, Operation operation) {
         Pipeline pipeline =
-                Pipeline.parse(request.pipeline(), Variables.of(request.let(), services.context(operation)));
+                Pipeline.optimized(request.pipeline(), Variables.of(request.let(), services.context(operation)));
         Namespace namespace = AggregateOnCluster.namespace(request);
         return services.retry().run(namespace, operation, routing -> {
             Target target = Targeter.of(routing, pipeline.pushdown().filter(), request.collation());

@@ -18,8 +18,8 @@ import io.ostraka.node.view.View;
 import io.ostraka.sharding.mover.MoverParts;
 import io.ostraka.sharding.mover.OplogBatch;
 import io.ostraka.sharding.mover.SessionFeed;
+import io.ostraka.storage.RecordScan;
 import io.ostraka.storage.RecordStore;
-import io.ostraka.storage.Rows;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -67,21 +67,24 @@ final class ReshardFeed {
         int size = parts.limits().pageBytes(busy);
         RawBuilder reply = new RawBuilder(size + 4096).openArray("docs");
         Optional<RecordId> last = Optional.empty();
-        boolean on;
+        boolean on = true;
         try (View view = parts.views().open()) {
             CollectionEntry entry = collection(view);
             RecordStore store = new RecordStore(entry.ident());
             int count = 0;
             int scanned = 0;
-            try (Rows rows = view.records(entry)) {
-                on = after.isEmpty()
-                        ? rows.first()
-                        : rows.seek(store.key(RecordId.of(after.get().number() + 1)));
-                for (; on && reply.size() < size && scanned < parts.limits().rowsScanned(); on = rows.next()) {
-                    last = Optional.of(RecordStore.recordId(rows.key()));
-                    scanned++;
-                    RawDocument document = RawDocument.of(rows.value());
-                    if (View.owns(entry, document) && ranges.contains(key.keyOf(document))) {
+            boolean ownsAll = view.hasNoOrphans(entry);
+            try (RecordScan records = new RecordScan(
+                    view.store(), store, after.map(RecordId::number).orElse(0L))) {
+                while (reply.size() < size && scanned++ < parts.limits().rowsScanned()) {
+                    byte[] next = records.next();
+                    if (next == null) {
+                        on = false;
+                        break;
+                    }
+                    last = Optional.of(records.id());
+                    RawDocument document = RawDocument.of(next);
+                    if ((ownsAll || View.owns(entry, document)) && ranges.contains(key.keyOf(document))) {
                         reply.openDocument(Integer.toString(count++))
                                 .put("d", document)
                                 .close();

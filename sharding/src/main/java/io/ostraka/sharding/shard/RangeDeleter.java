@@ -40,6 +40,10 @@ public final class RangeDeleter implements AutoCloseable {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(RangeDeleter.class);
+    /** Without clients, larger batches share a disk sync. */
+    private static final int IDLE_BATCH_FACTOR = 25;
+
+    private static final long BATCH_BYTES = 4 << 20;
     private static final long CALL_MILLIS = 60_000;
 
     private final Views views;
@@ -222,6 +226,7 @@ public final class RangeDeleter implements AutoCloseable {
             int[] seen = {0};
             long[] bytes = {0};
             Operation looking = operation();
+            int most = load.isBusy() ? limits.batch : IDLE_BATCH_FACTOR * limits.batch;
             boolean done = index.get().walk(view, MoveRows.range(row), after, (key, id) -> {
                 looking.checkAlive();
                 last[0] = key;
@@ -232,7 +237,7 @@ public final class RangeDeleter implements AutoCloseable {
                             ids.add(id);
                             bytes[0] += document.size();
                         });
-                return ids.size() < limits.batch && ++seen[0] < 100 * limits.batch;
+                return ids.size() < most && bytes[0] < BATCH_BYTES && ++seen[0] < 100 * limits.batch;
             });
             return new Batch(entry, ids, bytes[0], done ? Optional.empty() : Optional.ofNullable(last[0]), false);
         }

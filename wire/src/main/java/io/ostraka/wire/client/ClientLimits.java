@@ -23,7 +23,7 @@ public record ClientLimits(
         Duration silence,
         Duration signOfLife) {
     public static final ClientLimits DEFAULT = new ClientLimits(
-            2, 2, 64, Duration.ofSeconds(5), Duration.ofHours(1), Duration.ofSeconds(2), Duration.ofSeconds(3));
+            2, 16, 64, Duration.ofSeconds(5), Duration.ofHours(1), Duration.ofSeconds(2), Duration.ofSeconds(3));
 
     public ClientLimits {
         Check.that(connectionsPerPeer > 0, "two processes need a connection to talk");

@@ -22,6 +22,7 @@ import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.command.support.SourceStage;
 import io.ostraka.node.member.QueryContexts;
 import io.ostraka.node.view.CollectionSource;
+import io.ostraka.node.view.RandomSample;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.watch.ChangeStream;
@@ -153,7 +154,7 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
     private void write(AggregateRequest request, Operation operation) {
         operation.checkMayOutput();
         Variables variables = Variables.of(request.let(), contexts.create(new DocumentCursor.Puller(operation)));
-        Pipeline pipeline = Pipeline.parse(request.pipeline(), variables);
+        Pipeline pipeline = Pipeline.optimized(request.pipeline(), variables);
         try (DocumentStream documents = cursor(request.withoutLast(), operation).documents()) {
             output.write(
                     pipeline.writer().orElseThrow(),
@@ -194,7 +195,7 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         DocumentCursor.Puller puller = new DocumentCursor.Puller(operation);
         RunContext plain =
                 reading.spilling(contexts.create(puller).with(collation(request)), request.allowDiskUse(), operation);
-        Pipeline pipeline = Pipeline.parse(request.pipeline(), Variables.of(request.let(), plain));
+        Pipeline pipeline = Pipeline.optimized(request.pipeline(), Variables.of(request.let(), plain));
         if (request.collection().isEmpty() && !pipeline.hasOwnDocuments()) {
             throw INVALID_NAMESPACE.because(
                     "{aggregate: 1} is not valid for '%s'; a collection is required.",
@@ -232,6 +233,15 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         }
         Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(opened.collection()));
         Selection selection = Selection.of(query(request, pushdown, context.collation()), context);
+        Optional<RandomSample> sample = opened.collection()
+                .flatMap(collection -> RandomSample.draw(opened.view(), collection, selection, pushdown.rest()));
+        if (sample.isPresent()) {
+            CollectionSource source =
+                    new CollectionSource(opened.view(), opened.collection().orElseThrow());
+            return sample.get()
+                    .rest()
+                    .open(Execution.open(sample.get().plan(), source, context).documents(), context);
+        }
         DocumentStream documents = opened.collection()
                 .map(collection -> selection.open(opened.view(), collection))
                 .map(Execution::documents)

@@ -43,7 +43,7 @@ public final class ForeignReads implements ForeignCollections {
         List<RawDocument> all =
                 new ArrayList<>(shown.map(ResolvedView::pipeline).orElse(List.of()));
         all.addAll(stages);
-        Pipeline pipeline = Pipeline.parse(all, Variables.of(let, context));
+        Pipeline pipeline = Pipeline.optimized(all, Variables.of(let, context));
         if (collection.isEmpty()) {
             return pipeline.open(DocumentStream.of(List.of()), own);
         }

@@ -17,6 +17,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.view.PlanChoice;
+import io.ostraka.node.view.RandomSample;
 import io.ostraka.node.view.Selection;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.execute.Execution;
@@ -116,7 +117,7 @@ public final class QueryExplainer {
 
     RawDocument aggregate(AggregateRequest request, RawDocument command, Verbosity verbosity, Operation operation) {
         Variables variables = Variables.of(request.let(), reading.context(operation));
-        Pipeline pipeline = Pipeline.parse(request.pipeline(), variables);
+        Pipeline pipeline = Pipeline.optimized(request.pipeline(), variables);
         Namespace namespace =
                 new Namespace(request.database(), request.collection().orElse("cmd.aggregate"));
         try (SnapshotOpener.Opened opened =
@@ -135,7 +136,12 @@ public final class QueryExplainer {
             BsonArray stages = new BsonArray();
             if (!pipeline.hasOwnDocuments()) {
                 PlanConsumer use = execution -> counted.run(execution.documents(), context);
-                stages.add(new BsonDocument("$cursor", parts(opened, namespace, query, use, verbosity, operation)));
+                Selection selection = Selection.of(query, context);
+                Optional<PlanChoice> choice = opened.collection()
+                        .map(entry -> RandomSample.draw(opened.view(), entry, selection, pushdown.rest())
+                                .map(sample -> PlanChoice.only(sample.plan()))
+                                .orElseGet(() -> selection.choose(opened.view(), entry)));
+                stages.add(new BsonDocument("$cursor", parts(opened, namespace, selection, choice, use, verbosity)));
             }
             if (verbosity == QUERY_PLANNER || pipeline.hasOwnDocuments()) {
                 stages.addAll(Stage.toBson(pushdown.rest().stages()));

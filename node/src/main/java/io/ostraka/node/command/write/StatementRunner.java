@@ -98,7 +98,11 @@ final class StatementRunner {
                         break;
                     }
                     // Backs off when many statements cannot be batched.
-                    most = i == end ? TOGETHER_MAX : Math.max(most / 4, 2 * outcomes.size());
+                    most = i == end ? TOGETHER_MAX : Math.min(TOGETHER_MAX, Math.max(most / 4, 2 * outcomes.size()));
+                    if (i == end) {
+                        i--;
+                        continue;
+                    }
                 }
                 add(i, once(session, i, statement));
                 if (transaction.filter(Transaction::hasRelocated).isPresent()) {

@@ -1,0 +1,66 @@
+package io.ostraka.node.view;
+
+import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.query.execute.Source;
+import io.ostraka.query.index.IndexKeyRange;
+import io.ostraka.storage.IndexStore;
+import io.ostraka.storage.Rows;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Scans ranges of an index with one pooled iterator. Not thread-safe. */
+@NullMarked
+final class IndexRangeScan implements Source.Walk<Source.Entry> {
+    private static final byte[] NOT_READ = new byte[0];
+    private final IndexStore store;
+    private final Rows rows;
+    private final Iterator<IndexKeyRange> ranges;
+    private final boolean backwards;
+    private final boolean keys;
+    private byte[] end = NOT_READ;
+    private boolean inRange;
+    private boolean closed;
+
+    IndexRangeScan(View view, IndexEntry index, List<IndexKeyRange> ranges, boolean backwards, boolean keys) {
+        index.checkReadable();
+        store = new IndexStore(index.ident());
+        rows = store.ranges(view.store());
+        this.ranges = ranges.iterator();
+        this.backwards = backwards;
+        this.keys = keys;
+    }
+
+    @Override
+    public Source.@Nullable Entry next() {
+        byte[] key = inRange ? keyInRange(backwards ? rows.previous() : rows.next()) : null;
+        while (key == null && !closed && ranges.hasNext()) {
+            IndexKeyRange range = ranges.next();
+            byte[] low = store.from(range.low());
+            byte[] high = store.from(range.high());
+            end = backwards ? low : high;
+            key = keyInRange(rows.seekRange(low, high, backwards));
+        }
+        if (key == null) {
+            close();
+            return null;
+        }
+        inRange = true;
+        return new Source.Entry(
+                keys ? IndexStore.keyString(key) : NOT_READ, keys ? rows.value() : NOT_READ, IndexStore.recordId(key));
+    }
+
+    private byte @Nullable [] keyInRange(boolean found) {
+        byte[] key = found ? rows.key() : null;
+        return key != null && (Arrays.compareUnsigned(key, end) >= 0) == backwards ? key : null;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        inRange = false;
+        rows.close();
+    }
+}

@@ -1,0 +1,59 @@
+package io.ostraka.node.view;
+
+import io.ostraka.core.placement.KeyRange;
+import io.ostraka.core.placement.Ownership;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.query.index.IndexKeyRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out whether a snapshot has no orphans, so that queries can omit the shard filter. The orphan counter is trusted
+ * only after the shard key index has confirmed it under the same ownership. Thread-safe.
+ */
+@NullMarked
+final class OrphanCheck {
+    private record Confirmed(int ident, Ownership ownership, long time) {}
+
+    private final AtomicReferenceArray<@Nullable Confirmed> confirmed = new AtomicReferenceArray<>(256);
+
+    @SuppressWarnings("ReferenceEquality") // Comparing all chunks would cost more than the filter.
+    boolean hasNoOrphans(View view, CollectionEntry collection, Ownership ownership) {
+        if (view.totals(collection).unowned() != 0) {
+            return false;
+        }
+        int slot = collection.ident() % confirmed.length();
+        Confirmed known = confirmed.get(slot);
+        if (known != null && known.ident() == collection.ident() && known.ownership() == ownership) {
+            return Long.compareUnsigned(known.time(), view.time()) <= 0;
+        }
+        Optional<IndexEntry> index =
+                KeyWalk.supporting(collection, ownership.key()).filter(IndexEntry::hasCurrentKeys);
+        if (index.isEmpty()) {
+            return false;
+        }
+        try (IndexRangeScan scan = new IndexRangeScan(view, index.get(), gaps(ownership), false, false)) {
+            if (scan.next() != null) {
+                return false;
+            }
+        }
+        confirmed.set(slot, new Confirmed(collection.ident(), ownership, view.time()));
+        return true;
+    }
+
+    private static List<IndexKeyRange> gaps(Ownership ownership) {
+        List<IndexKeyRange> gaps = new ArrayList<>();
+        byte[] from = {};
+        for (KeyRange range : ownership.owned().asList()) {
+            gaps.add(new IndexKeyRange(from, range.min()));
+            from = range.max();
+        }
+        gaps.add(new IndexKeyRange(from, new byte[] {-1, -1}));
+        return gaps;
+    }
+}
