@@ -562,4 +562,37 @@ class ReplicaSetTest {
     private static void initiate(MongoClient client, Document config) {
         client.getDatabase("admin").runCommand(new Document("replSetInitiate", config));
     }
+
+    @Test
+    void theTermOfASingleMemberNeverGoesBack() {
+        try (Members members = new Members(folder, 2)) {
+            members.initiate(0);
+            for (int i = 0; i < 3; i++) {
+                members.stop(0);
+                members.restart(0);
+            }
+            try (MongoClient client = members.client("")) {
+                long term = status(client).getLong("term");
+                Document config = config(client);
+                config.getList("members", Document.class).add(new Document("_id", 1).append("host", members.host(1)));
+                reconfig(client, config);
+                things(client).withWriteConcern(WriteConcern.W2).insertOne(new Document());
+                assertThat(status(client).getLong("term")).isGreaterThan(term);
+            }
+        }
+    }
+
+    @Test
+    void aSingleMemberCanBeForcedToStepDown() {
+        try (Members members = new Members(folder, 1)) {
+            members.initiate(0);
+            try (MongoClient client = members.client("")) {
+                long term = status(client).getLong("term");
+                client.getDatabase("admin")
+                        .runCommand(Document.parse("{replSetStepDown: 1, secondaryCatchUpPeriodSecs: 0, force: true}"));
+                things(client).insertOne(new Document());
+                assertThat(status(client).getLong("term")).isGreaterThan(term);
+            }
+        }
+    }
 }
