@@ -12,6 +12,7 @@ import io.ostraka.storage.StorageFailure;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The program {@code ostraka}. */
 public final class Main {
@@ -22,6 +23,8 @@ public final class Main {
               demo      Start a cluster with the web console and a sample workload
               mongod    Start a standalone server, a shard (--shardsvr) or a config server (--configsvr)
               mongos    Start a router (--configdb SET/HOST:PORT)
+              backup    Back up a running cluster or replica set, or verify a backup
+              restore   Restore a backup into new data directories
               lab       Compare shard keys on your documents and queries
               test      Run the tests (from a source tree)
               build     Build the server (from a source tree)
@@ -60,6 +63,10 @@ public final class Main {
             case "cluster", "demo" -> ClusterCommand.run(console, arguments, command.equals("demo"));
             case "train" -> Training.run(console); // for the launcher
             case "lab" -> runTool("io.ostraka.lab.cli.LabCommand", arguments);
+            case "backup", "restore" ->
+                runTool(
+                        "io.ostraka.backup.cli.BackupTool",
+                        Stream.concat(Stream.of(command), arguments.stream()).toList());
             case "junit-server" -> ControlCommand.run(console);
             case "mongod", "mongos" -> new ServerCommand(console, command).run(arguments);
             case "version", "--version" -> {
