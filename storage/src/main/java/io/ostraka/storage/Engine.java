@@ -363,4 +363,17 @@ public final class Engine implements AutoCloseable {
             use.readLock().unlock();
         }
     }
+
+    /** Returns a numeric RocksDB property, summed over the column families. */
+    public long property(String name) {
+        use.readLock().lock();
+        try {
+            check();
+            return opened.database().getAggregatedLongProperty("rocksdb." + name);
+        } catch (RocksDBException e) {
+            throw new StorageFailure("Cannot read the storage property " + name, e);
+        } finally {
+            use.readLock().unlock();
+        }
+    }
 }

@@ -67,8 +67,8 @@ class StructureTest {
                         only("org.xerial.snappy..", "io.ostraka.wire.."),
                         only("com.github.luben..", "io.ostraka.wire.."),
                         only("ch.qos.logback..", "io.ostraka.server.log.."),
-                        only("picocli..", "io.ostraka.server.cli..", "io.ostraka.lab.cli.."),
-                        only("com.mongodb..", "io.ostraka.junit..", "io.ostraka.lab.."),
+                        only("picocli..", "io.ostraka.backup.cli..", "io.ostraka.server.cli..", "io.ostraka.lab.cli.."),
+                        only("com.mongodb..", "io.ostraka.backup..", "io.ostraka.junit..", "io.ostraka.lab.."),
                         only("io.ostraka.lab.recipe..", "io.ostraka.lab.recipe..", "io.ostraka.lab.cli.."),
                         only("org.snakeyaml..", "io.ostraka.server.options.."),
                         only("io.ostraka.server.cli..", "io.ostraka.server.cli.."))

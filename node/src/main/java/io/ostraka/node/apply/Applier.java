@@ -11,6 +11,7 @@ import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.Proposal;
 import io.ostraka.node.change.ProposalCodec;
+import io.ostraka.node.heat.KeySampler;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.replication.ReplicatedState;
@@ -52,6 +53,7 @@ public final class Applier implements ReplicatedState {
     private volatile Seen seen = Seen.NOTHING;
 
     private final AtomicLong oplogBytesWritten = new AtomicLong();
+    private final KeySampler keySampler = new KeySampler();
     private final RowCounters rowCounters = new RowCounters();
 
     /** @param sequence of the snapshots that see this state */
@@ -186,6 +188,7 @@ public final class Applier implements ReplicatedState {
         Catalog catalog = state.catalog();
         boolean follows = rowCounters.isFollowing();
         int row = 0;
+        int collection = -1;
         long rowBytes = 0;
         for (Change change : proposal.changes()) {
             if (change instanceof Change.Row(var header, var after, var before)) {
@@ -194,6 +197,8 @@ public final class Applier implements ReplicatedState {
                         : Optional.of(document(proposal.changes().get(after)));
                 if (follows) {
                     rowCounters.count(header);
+                } else {
+                    keySampler.written(catalog, collection, header);
                 }
                 byte[] bytes = OplogRow.encode(entry.position().term(), header, document, before);
                 touched.oplog(time, row++, bytes);
@@ -212,6 +217,9 @@ public final class Applier implements ReplicatedState {
             } else {
                 if (change instanceof Change.PutRecord record) {
                     touched.prepared.onPut(catalog, record);
+                    collection = record.collection();
+                } else if (change instanceof Change.DeleteRecord record) {
+                    collection = record.collection();
                 }
                 touched.plain(change);
             }
@@ -232,6 +240,10 @@ public final class Applier implements ReplicatedState {
             redo.disable(batch);
             var _ = engine.write(batch);
         }
+    }
+
+    public KeySampler keySampler() {
+        return keySampler;
     }
 
     /** Counts the writes of others. */

@@ -5,6 +5,7 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.heat.KeySampler;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.query.plan.PlannedIndex;
@@ -32,6 +33,7 @@ public final class CollectionSource implements TailedSource {
     private final View view;
     private final CollectionEntry collection;
     private final boolean counted;
+    private final KeySampler.Reader sampler;
     private final Set<Integer> used = new HashSet<>(4); // each counts once for a plan, however many ranges it has
 
     public CollectionSource(View view, CollectionEntry collection) {
@@ -43,6 +45,7 @@ public final class CollectionSource implements TailedSource {
         this.view = view;
         this.collection = collection;
         this.counted = counted;
+        sampler = view.sampler(collection);
     }
 
     /** The indexes a plan may use. */
@@ -107,7 +110,9 @@ public final class CollectionSource implements TailedSource {
             public Stored next() {
                 ended = ended || !(started ? rows.previous() : rows.last());
                 started = true;
-                return ended ? null : new Stored(RecordStore.recordId(rows.key()), RawDocument.of(rows.value()));
+                return ended
+                        ? null
+                        : new Stored(RecordStore.recordId(rows.key()), sampler.examined(RawDocument.of(rows.value())));
             }
 
             @Override
@@ -133,7 +138,7 @@ public final class CollectionSource implements TailedSource {
             @Override
             public Stored next() {
                 byte[] document = scan.next();
-                return document == null ? null : new Stored(scan.id(), RawDocument.of(document));
+                return document == null ? null : new Stored(scan.id(), sampler.examined(RawDocument.of(document)));
             }
 
             @Override
@@ -160,7 +165,11 @@ public final class CollectionSource implements TailedSource {
 
     @Override
     public Optional<RawDocument> fetch(RecordId id) {
-        return view.document(collection, id);
+        Optional<RawDocument> document = view.document(collection, id);
+        if (document.isPresent()) {
+            sampler.examined(document.get());
+        }
+        return document;
     }
 
     @Override

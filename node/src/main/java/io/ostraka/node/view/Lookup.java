@@ -37,7 +37,11 @@ public final class Lookup {
     /** The same as {@link #all} where it is a query's plan. */
     public static List<Found> allPlanned(View view, CollectionEntry collection, KeyString id) {
         view.used(collection.idIndex());
-        return all(view, collection, id);
+        List<Found> all = all(view, collection, id);
+        for (Found found : all) {
+            view.sampler(collection).examined(found.document());
+        }
+        return all;
     }
 
     /**

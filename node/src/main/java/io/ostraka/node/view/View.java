@@ -11,6 +11,7 @@ import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.change.Change;
+import io.ostraka.node.heat.KeySampler;
 import io.ostraka.query.plan.PlanCache;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.storage.IndexStore;
@@ -173,5 +174,9 @@ public final class View implements AutoCloseable {
                 .ownership()
                 .map(ownership -> learned.orphans().hasNoOrphans(this, collection, ownership))
                 .orElse(true);
+    }
+
+    KeySampler.Reader sampler(CollectionEntry collection) {
+        return learned.keys().reader(collection);
     }
 }

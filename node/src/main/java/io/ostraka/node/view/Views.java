@@ -8,6 +8,7 @@ import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.apply.Progress;
 import io.ostraka.node.apply.SnapshotHistory;
 import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.heat.KeySampler;
 import io.ostraka.query.plan.PlanCache;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.ReadView;
@@ -22,14 +23,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class Views {
     private final Engine engine;
     private final Applier applier;
-    private final Learned learned =
-            new Learned(new IndexUses(), new CollectionScans(), new PlanCache(), new FoundRecords(), new OrphanCheck());
+    private final Learned learned;
 
     private volatile Map<Namespace, ShownCollection> shown = Map.of();
 
     public Views(Engine engine, Applier applier) {
         this.engine = engine;
         this.applier = applier;
+        learned = new Learned(
+                applier.keySampler(),
+                new IndexUses(),
+                new CollectionScans(),
+                new PlanCache(),
+                new FoundRecords(),
+                new OrphanCheck());
     }
 
     /** From now on shown beside the collections. */
@@ -139,5 +146,9 @@ public final class Views {
                 }
             });
         });
+    }
+
+    public KeySampler keySampler() {
+        return learned.keys();
     }
 }

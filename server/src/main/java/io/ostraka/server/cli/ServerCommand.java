@@ -1,10 +1,13 @@
 package io.ostraka.server.cli;
 
+import io.ostraka.command.admin.MonitoredProcess;
 import io.ostraka.command.admin.ProcessInfo;
+import io.ostraka.console.HttpEndpoint;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.server.log.ServerLog;
+import io.ostraka.server.options.HttpOptions;
 import io.ostraka.server.options.SecurityOptions;
 import io.ostraka.server.options.ServerSettings;
 import io.ostraka.server.process.MemberProcess;
@@ -104,7 +107,8 @@ final class ServerCommand {
             console.abortOnFatalErrors();
             console.onUserSignal(log::rotate);
             AutoCloseable server = start(process, settings);
-            try {
+            try (HttpEndpoint _ =
+                    settings.http().isEmpty() ? null : startHttp(settings.http().get(), process.security(), server)) {
                 settings.pidfilepath().ifPresent(ServerCommand::writePid);
                 if (settings.role() != ServerSettings.Role.ROUTER) {
                     RunningServer.register(settings.dbpath());
@@ -277,5 +281,12 @@ final class ServerCommand {
         } catch (IOException e) {
             LogEvent.log(LOG.atWarn(), 20_000_038, "The pid file {path} cannot be deleted", path);
         }
+    }
+
+    private static HttpEndpoint startHttp(HttpOptions options, SecuritySettings security, AutoCloseable server) {
+        MonitoredProcess process = server instanceof RouterProcess router
+                ? router.monitored()
+                : ((WithResources) server).member.monitored();
+        return HttpStartup.start(options, security.authorization(), security.tls(), () -> List.of(process));
     }
 }

@@ -59,6 +59,7 @@ public record ServerSettings(
         List<String> parameters,
         List<String> withoutEffect,
         BsonDocument shown,
+        Optional<HttpOptions> http,
         SecurityOptions security) {
     /** What a process is for, and its standard port. */
     public enum Role {
@@ -154,6 +155,7 @@ public record ServerSettings(
                 given.values("setParameter"),
                 withoutEffect(table, given),
                 shown(table, given),
+                HttpOptions.of(given.value("http-port"), given.value("http-bind-ip"), given.value("http-hosts")),
                 new SecurityOptions(given));
     }
 

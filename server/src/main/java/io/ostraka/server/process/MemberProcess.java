@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
@@ -133,6 +134,7 @@ public final class MemberProcess implements AutoCloseable {
             foundation.whenSessionEnds(member.transactions()::sessionEnded);
             QueryAnalyzer analyzer = MemberAnalyzer.sampler(member, client.join(), foundation.address());
             foundation.serve(table(analyzer), member, member.clock(), member.concerns(), member.rules(), analyzer);
+            foundation.everySecond(() -> member.views().keySampler().tick(process.clock()));
             foundation.everySecond(() -> member.failure()
                     .ifPresentOrElse(cause -> failStop(cause, process.hooks()), member::runMaintenance));
         } catch (RuntimeException e) {
@@ -245,6 +247,7 @@ public final class MemberProcess implements AutoCloseable {
         all.add(ConnPoolStatsCommand.of(foundation.client(member.clock()), _ -> new BsonDocument()));
         all.addAll(MemberAnalyzer.commands(member));
         all.addAll(cluster.commands());
+        all.add(member.views().keySampler().command(member.settings().clock()));
         return CommandTable.of(NodeCommands.transactional(member, all));
     }
 
@@ -252,6 +255,7 @@ public final class MemberProcess implements AutoCloseable {
         List<Parameters.Parameter> all = new ArrayList<>(member.parameters().table());
         all.addAll(List.of(
                 diskReserve(),
+                keySampling(),
                 Parameters.Parameter.number(
                         "transactionLifetimeLimitSeconds",
                         Transactions.LIFETIME_SECONDS,
@@ -259,6 +263,14 @@ public final class MemberProcess implements AutoCloseable {
                         Integer.MAX_VALUE,
                         member.transactions()::setLifetime)));
         return all;
+    }
+
+    private Parameters.Parameter keySampling() {
+        Consumer<Boolean> apply = on -> member.views()
+                .keySampler()
+                .setEnabled(on && settings.kind != Kind.ALONE, member.settings().clock());
+        apply.accept(true);
+        return Parameters.Parameter.flag("keySampling", true, apply);
     }
 
     private Parameters.Parameter diskReserve() {

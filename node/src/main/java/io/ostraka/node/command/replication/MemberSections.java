@@ -3,6 +3,8 @@ package io.ostraka.node.command.replication;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
+import io.ostraka.storage.DataFolder;
+import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -67,9 +69,19 @@ public final class MemberSections {
     }
 
     private static BsonDocument rocksdb(Member member) {
+        Engine engine = member.engine();
+        DataFolder.Disk disk = member.disk();
         return new BsonDocument(
                         "blockCacheBytes",
                         new BsonInt64(member.settings().resources().cacheUsedBytes()))
+                .append("memtableBytes", new BsonInt64(engine.property("cur-size-all-mem-tables")))
+                .append("pendingCompactionBytes", new BsonInt64(engine.property("estimate-pending-compaction-bytes")))
+                .append(
+                        "writesStalled",
+                        BsonBoolean.valueOf(
+                                engine.property("is-write-stopped") + engine.property("actual-delayed-write-rate") > 0))
+                .append("diskUsedBytes", new BsonInt64(disk.usedBytes()))
+                .append("diskTotalBytes", new BsonInt64(disk.totalBytes()))
                 .append("recordsBytes", new BsonInt64(member.engine().estimatedBytes(Family.RECORDS)))
                 .append("indexBytes", new BsonInt64(member.engine().estimatedBytes(Family.INDEX)))
                 .append("oplogBytes", new BsonInt64(member.engine().estimatedBytes(Family.OPLOG)))

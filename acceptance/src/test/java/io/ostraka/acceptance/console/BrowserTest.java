@@ -1,0 +1,77 @@
+package io.ostraka.acceptance.console;
+
+import static io.ostraka.acceptance.console.ConsoleCluster.documents;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.Clients;
+import io.ostraka.server.embedded.ClusterSettings;
+import java.io.IOException;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Opens the console in headless Chromium, and writes light and dark screenshots to {@code target/screenshots}. */
+@Tag("long")
+class BrowserTest {
+    @BeforeAll
+    static void findChromium() {
+        Clients.assumePresent();
+        assumeTrue(
+                Clients.node("require('./browser/chromium.cjs').locate()").exitCode() == 0,
+                "Chromium is not installed");
+    }
+
+    /** Takes a screenshot name, an address, and texts to wait for. A text that starts with "click:" is clicked. */
+    private static void visit(String... arguments) {
+        Clients.Ran ran = Clients.node("require('./browser/visit.cjs')", arguments);
+        assertThat(ran.exitCode()).as(ran.output()).isZero();
+    }
+
+    @Test
+    void demoShowsTheBadKey() {
+        try (ChildProcess demo =
+                ChildProcess.start(line -> line.startsWith("Web console"), "demo", "--port", "0", "--http-port", "0")) {
+            String url = demo.readyLine().replaceFirst(".* ", "");
+            visit("demo", url, "are monotonic", "1 problem", "find {deviceId: ?}", "Point at a cell");
+            visit(
+                    "report",
+                    url,
+                    "click:demo.events_by_time",
+                    "Hottest chunks",
+                    "click:Compare shard keys",
+                    "The best key is {deviceId");
+            assertThat(demo.stop()).isZero();
+        }
+    }
+
+    @Test
+    void emptyClusterMarkupInNamesAndAShardDown() throws IOException {
+        try (ConsoleCluster console = new ConsoleCluster(
+                ClusterSettings.DEFAULT.withShards(3).withChunkMegabytes(1).withAuthentication("secret"))) {
+            String url = console.http.url().replace("//", "//root:secret@");
+            visit("empty", url, "Healthy", "No collection is sharded yet");
+            console.admin.run("{balancerStop: 1}");
+            var collection = console.shard("<b>a&b#%</b>", "k");
+            collection.insertMany(documents(200, i -> i));
+            console.addZoneAndJumbo(collection, "<i>EU</i>", "<u>key</u>");
+            visit("jumbo", url, "click:d.<b>a&b#%</b>", "Chunk map", "<i>EU</i>", "1 jumbo chunk", "<u>key</u>");
+            console.admin.run("{removeShard: 'shard1'}");
+            console.cluster.faults().stop("shard1");
+            visit("down", url, "shard1 has no primary", "4 of 5 processes up", "Data movement");
+            visit("down-collection", url, "click:d.<b>a&b#%</b>", "· unreachable", "Load figures omit");
+            visit("missing", url + "#ns=d.none", "is not sharded");
+        }
+    }
+
+    @Test
+    void fiftyThousandChunks() throws IOException {
+        try (ConsoleCluster console = new ConsoleCluster(ClusterSettings.DEFAULT.withShards(7))) {
+            console.admin.run("{balancerStop: 1}");
+            console.admin.run("{shardCollection: 'd.c', key: {k: 'hashed'}, numInitialChunks: 50000}");
+            console.client.getDatabase("d").getCollection("c").insertMany(documents(20_000, i -> i));
+            visit("chunks", console.http.url() + "#ns=d.c", "50,000 chunks", "Hottest chunks");
+        }
+    }
+}

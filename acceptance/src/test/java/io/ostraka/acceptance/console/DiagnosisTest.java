@@ -1,0 +1,134 @@
+package io.ostraka.acceptance.console;
+
+import static io.ostraka.acceptance.console.ConsoleCluster.documents;
+import static io.ostraka.acceptance.console.ConsoleCluster.list;
+import static io.ostraka.acceptance.support.Awaiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.acceptance.support.Clients;
+import io.ostraka.server.embedded.ClusterSettings;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.bson.Document;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Causes each problem, and runs the suggested command in mongosh. */
+@Tag("long")
+class DiagnosisTest {
+    private static ConsoleCluster start(int members) throws IOException {
+        Clients.assumePresent();
+        ConsoleCluster console = new ConsoleCluster(
+                ClusterSettings.DEFAULT.withShards(2).withMembers(members).withChunkMegabytes(1));
+        console.admin.run("{balancerStop: 1}");
+        return console;
+    }
+
+    private static void fix(ConsoleCluster console, Document problem) {
+        Clients.Ran ran = Clients.mongoshFile(console.cluster.connectionString(), problem.getString("command"));
+        assertThat(ran.exitCode()).as(ran.output()).isZero();
+    }
+
+    @Test
+    void hotSpotsAreToldApart() throws IOException {
+        try (ConsoleCluster console = start(1)) {
+            var rising = console.shard("rising", "k");
+            var value = console.shard("value", "k");
+            var range = console.shard("range", "k");
+            var even = console.shard("even", "k");
+            AtomicLong next = new AtomicLong(100);
+            Runnable workload = () -> {
+                rising.insertMany(documents(20, _ -> next.incrementAndGet()));
+                value.insertMany(documents(20, _ -> 5));
+                range.insertMany(documents(20, i -> (long) i));
+                even.insertMany(documents(20, i -> 90 + i));
+            };
+            List<Document> problems = List.of(
+                    console.awaitProblem("monotonicKey", "d.rising", workload),
+                    console.awaitProblem("hotValue", "d.value", workload),
+                    console.awaitProblem("hotRange", "d.range", workload));
+            assertThat(console.overview("problems")).noneMatch(problem -> "d.even".equals(problem.get("ns")));
+            problems.forEach(problem -> fix(console, problem));
+            assertThat(console.admin.row("d.rising").get("key")).isEqualTo(new Document("k", "hashed"));
+            assertThat(console.admin.row("d.value").get("key")).isEqualTo(Document.parse("{k: 1, _id: 1}"));
+            assertThat(list(console.admin.run("{chunkMap: 'd.range'}"), "shards"))
+                    .allMatch(shard -> shard.getLong("documents") > 0);
+        }
+    }
+
+    @Test
+    void drainReportsWhatItWaitsFor() throws IOException {
+        try (ConsoleCluster console = start(1)) {
+            console.shard("c", "k").insertMany(documents(200, i -> i));
+            console.admin.run("{removeShard: 'shard1'}");
+            assertThat(console.overview("movements").getFirst())
+                    .containsEntry("done", 0L)
+                    .containsEntry("total", 1L)
+                    .extractingByKey("waitingFor")
+                    .asString()
+                    .contains("disabled");
+            fix(console, console.awaitProblem("balancerOff", "", () -> {}));
+            await(() -> console.overview("movements").getFirst().containsKey("command"));
+            assertThat(console.overview("movements").getFirst())
+                    .containsEntry("done", 1L)
+                    .containsEntry("total", 1L);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "migration|{moveChunk: 'd.c', find: {k: 1}, to: 'shard1'}",
+                "resharding|{reshardCollection: 'd.c', key: {n: 'hashed'}}"
+            })
+    void movementWaitsForAnOpenTransaction(String kind, String command) throws IOException {
+        try (ConsoleCluster console = start(1);
+                var session = console.client.startSession()) {
+            var collection = console.shard("c", "k");
+            collection.insertMany(documents(200, i -> i));
+            session.startTransaction();
+            collection.insertOne(session, new Document("k", 1));
+            var moving = CompletableFuture.runAsync(() -> console.admin.run(command), Thread::startVirtualThread);
+            await(() -> console.overview("movements").stream()
+                    .anyMatch(movement -> kind.equals(movement.get("kind"))
+                            && movement.getLong("done") > 0
+                            && movement.getString("waitingFor").contains("writes")));
+            session.abortTransaction();
+            moving.join();
+        }
+    }
+
+    @Test
+    void overviewSurvivesLostMembersAndConfigServers() throws IOException {
+        try (ConsoleCluster console = start(3)) {
+            String primary = console.cluster.faults().primary("shard1");
+            console.cluster.faults().stop(primary);
+            assertThat(console.awaitProblem("memberDown", "", () -> {}).getString("title"))
+                    .contains("shard1");
+            assertThat(console.http.get("metrics").body()).containsPattern("unreachable_members.*shard1.* 1.0");
+            console.cluster.faults().stop("config");
+            assertThat(console.awaitProblem("noPrimary", "", () -> {})).containsEntry("title", "config has no primary");
+            assertThat(console.overview("shards")).hasSize(2);
+            assertThat(console.http.get("health/ready").statusCode()).isEqualTo(503);
+            assertThat(console.http.get("health/live").statusCode()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void theJumboRemedyClearsTheProblem() throws IOException {
+        try (ConsoleCluster console = start(1)) {
+            console.addZoneAndJumbo(console.shard("c", "k"), "EU", 500);
+            fix(console, console.awaitProblem("jumboChunks", "d.c", () -> {}));
+            await(() -> console.overview("problems").stream()
+                    .noneMatch(problem -> problem.get("code").equals("jumboChunks")));
+            assertThat(list(console.admin.run("{chunkMap: 'd.c'}"), "zones").getFirst())
+                    .containsEntry("zone", "EU")
+                    .containsEntry("chunks", 1);
+        }
+    }
+}
