@@ -30,7 +30,9 @@ final class RecordRing implements AutoCloseable {
     private static final int TAG_MASK = (1 << TAG_BITS) - 1;
 
     private final ByteBuffer[] chunks;
-    private final long capacity;
+    /** The positions in one turn: the capacity rounded up to a power of two. */
+    private final long turn;
+
     private final long maxSlots;
     private @Nullable Arena arena;
     private long[] slots = new long[16 * WAYS];
@@ -40,9 +42,9 @@ final class RecordRing implements AutoCloseable {
 
     RecordRing(long bytes, long maxIndexBytes) {
         chunks = new ByteBuffer[(int) Math.max(1, bytes >> CHUNK_BITS)];
-        capacity = (long) chunks.length << CHUNK_BITS;
+        turn = Long.highestOneBit(2L * chunks.length - 1) << CHUNK_BITS;
         maxSlots = maxIndexBytes / Long.BYTES;
-        head = capacity;
+        head = turn;
     }
 
     /** Returns the value if it became valid between the two sequence numbers, inclusive; otherwise null. */
@@ -138,6 +140,9 @@ final class RecordRing implements AutoCloseable {
         if (offset(head) + size > CHUNK_BYTES) {
             head += CHUNK_BYTES - offset(head);
         }
+        if (chunkIndex(head) == chunks.length) {
+            head = (head | (turn - 1)) + 1;
+        }
         if (chunks[chunkIndex(head)] == null) {
             if (arena == null) {
                 arena = Arena.ofShared();
@@ -159,7 +164,7 @@ final class RecordRing implements AutoCloseable {
     }
 
     private boolean isIntact(long position) {
-        return position > head - capacity;
+        return position > head - turn;
     }
 
     private long position(int slot) {
@@ -171,7 +176,7 @@ final class RecordRing implements AutoCloseable {
     }
 
     private int chunkIndex(long position) {
-        return (int) ((position >> CHUNK_BITS) % chunks.length);
+        return (int) ((position & (turn - 1)) >> CHUNK_BITS);
     }
 
     private static int offset(long position) {
@@ -179,7 +184,7 @@ final class RecordRing implements AutoCloseable {
     }
 
     synchronized long usedBytes() {
-        return Math.min(capacity, head - capacity);
+        return Math.min((long) chunks.length << CHUNK_BITS, head - turn);
     }
 
     @Override

@@ -143,7 +143,10 @@ record StoreHandles(
                     .setMaxWriteBufferNumber(3)
                     // Each index seek visits every level 0 file, while record reads have a cache and a filter.
                     .setLevel0FileNumCompactionTrigger(family == Family.RECORDS ? 12 : 4)
-                    .setCompressionType(CompressionType.LZ4_COMPRESSION)
+
+                    // The oplog has a fixed size and is rarely read, so compressing it is not worth the CPU time.
+                    .setCompressionType(
+                            family == Family.OPLOG ? CompressionType.NO_COMPRESSION : CompressionType.LZ4_COMPRESSION)
                     .setLevelCompactionDynamicLevelBytes(true);
             options.add(result);
             return result;

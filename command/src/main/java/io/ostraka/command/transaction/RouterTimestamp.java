@@ -33,4 +33,8 @@ public enum RouterTimestamp {
                 .put(field, time)
                 .build();
     }
+
+    public boolean isIn(RawDocument command) {
+        return command.find(field) != null;
+    }
 }

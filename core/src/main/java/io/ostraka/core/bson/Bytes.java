@@ -12,7 +12,8 @@ public final class Bytes {
     private Bytes() {}
 
     public static int getInt(byte[] bytes, int at) {
-        return (int) INT.get(bytes, at);
+        // A VarHandle is much slower until it is compiled, and costs compile time at each of the many call sites.
+        return (bytes[at] & 0xFF) | (bytes[at + 1] & 0xFF) << 8 | (bytes[at + 2] & 0xFF) << 16 | bytes[at + 3] << 24;
     }
 
     public static long getLong(byte[] bytes, int at) {

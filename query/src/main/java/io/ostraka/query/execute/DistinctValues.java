@@ -10,7 +10,8 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
-import java.util.TreeMap;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * The different values of a path, for {@code distinct}: gathered from documents on a shard, and again from the shards'
@@ -20,7 +21,7 @@ public final class DistinctValues implements AutoCloseable {
     /** Bytes the values may have together, as they are one reply. */
     private static final long BYTES_MAX = 16 << 20;
 
-    /** A tree node with the headers of its key and value. */
+    /** A map entry with the headers of its key and value. */
     private static final long ENTRY_BYTES = 176;
 
     /** A value exists as a key, as itself, and in the growing reply. */
@@ -28,7 +29,7 @@ public final class DistinctValues implements AutoCloseable {
 
     private final FieldPath path;
     private final Collation collation;
-    private final TreeMap<KeyString, RawDocument> values = new TreeMap<>();
+    private final Map<KeyString, RawDocument> values = new HashMap<>();
     private final OperatorMemory memory;
     private long bytes;
 
@@ -55,8 +56,8 @@ public final class DistinctValues implements AutoCloseable {
     public RawDocument reply() {
         RawBuilder reply = new RawBuilder().openArray("values");
         int position = 0;
-        for (RawDocument holder : values.values()) {
-            reply.value(Integer.toString(position++), holder.find(""));
+        for (KeyString key : values.keySet().stream().sorted().toList()) {
+            reply.value(Integer.toString(position++), values.get(key).find(""));
         }
         return reply.close().build();
     }

@@ -34,8 +34,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
 
 /**
  * {@code aggregate} on a cluster. One shard runs the whole pipeline; of several, each runs the first half and the second
@@ -112,7 +114,8 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
     private DocumentStream documents(AggregateRequest request, Pipeline pipeline, Sent sent, Operation operation) {
         Half half = half(request, pipeline, sent, operation);
         StreamCursor.Current current = new StreamCursor.Current(operation);
-        return half.rest().open(stream(half.shards(), current), context(request, half.collation(), current));
+        return half.rest()
+                .open(stream(half.shards(), current), context(request, half.collation(), current.at(half.snapshot())));
     }
 
     private RawDocument opened(AggregateRequest request, OpenCursor cursor, boolean singleBatch, Operation operation) {
@@ -195,38 +198,55 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
             BsonDocument let,
             Collation collation,
             StreamCursor.Current current) {
-        Operation operation = current.operation();
+        Operation operation = current.forJoin();
         Variables variables = Variables.of(let, services.context(operation));
         Pipeline pipeline = Pipeline.optimized(stages, variables);
         if (collection.isEmpty()) {
             return pipeline.open(DocumentStream.of(List.of()), context(database, collation, current));
         }
         Sent sent = Sent.foreign(collection.get(), stages, variables, collation, operation);
-        Half half = ShownView.reading(() -> half(database, collection.get(), pipeline, sent, operation), view -> {
+        Half half = ShownView.reading(() -> joined(database, collection.get(), pipeline, sent, current), view -> {
             List<RawDocument> all = new ArrayList<>(view.pipeline());
             all.addAll(stages);
             String source = view.source().collection();
-            return half(
+            return joined(
                     database,
                     source,
                     Pipeline.optimized(all, variables),
                     Sent.foreign(source, all, variables, collation, operation),
-                    operation);
+                    current);
         });
         return half.rest().open(stream(half.shards(), current), context(database, half.collation(), current));
     }
 
-    private Half half(String database, String collection, Pipeline pipeline, Sent sent, Operation operation) {
-        return services.retry()
-                .run(
-                        new Namespace(database, collection),
-                        operation,
-                        routing -> open(database, sent, pipeline, routing, operation));
+    /** Opens a joined collection at the pipeline's snapshot. If that expired or predates a migration, reads the current state. */
+    private Half joined(
+            String database, String collection, Pipeline pipeline, Sent sent, StreamCursor.Current current) {
+        Operation operation = current.forJoin();
+        AtomicInteger attempts = new AtomicInteger();
+        return services.retry().run(new Namespace(database, collection), operation, routing -> {
+            // The first attempt may only have had stale routing.
+            Optional<BsonTimestamp> snapshot =
+                    (attempts.incrementAndGet() > 2 ? current.at(Optional.empty()) : current).snapshot();
+            return open(database, sent, snapshot, pipeline, routing, operation);
+        });
     }
 
     private Half half(AggregateRequest request, Pipeline pipeline, Sent sent, Operation operation) {
         Namespace namespace = namespace(request);
-        return half(namespace.database(), namespace.collection(), pipeline, sent, operation);
+        return services.retry()
+                .run(
+                        namespace,
+                        operation,
+                        routing -> open(
+                                namespace.database(),
+                                sent,
+                                pipeline.readsOthers()
+                                        ? services.gather().times().causalSnapshot(operation)
+                                        : Optional.empty(),
+                                pipeline,
+                                routing,
+                                operation));
     }
 
     private OpenCursor ofCollection(AggregateRequest request, Pipeline pipeline, Sent sent, Operation operation) {
@@ -236,8 +256,10 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
         }
         return new StreamCursor(
                 operation,
-                current ->
-                        half.rest().open(stream(half.shards(), current), context(request, half.collation(), current)));
+                current -> half.rest()
+                        .open(
+                                stream(half.shards(), current),
+                                context(request, half.collation(), current.at(half.snapshot()))));
     }
 
     static Namespace namespace(AggregateRequest request) {
@@ -249,7 +271,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
     }
 
     /** The shards' documents, and what is left to do with them here. */
-    private record Half(MergedCursor shards, Pipeline rest, Collation collation) {}
+    private record Half(MergedCursor shards, Pipeline rest, Collation collation, Optional<BsonTimestamp> snapshot) {}
 
     /** What runs here needs to know how strings compare; of what is not tracked only its shard knows. */
     private Collation collation(Routing routing, Sent sent, Pipeline pipeline, Operation operation) {
@@ -287,7 +309,14 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
         return found.isEmpty() ? Collation.SIMPLE : found.getFirst();
     }
 
-    private Half open(String database, Sent sent, Pipeline pipeline, Routing routing, Operation operation) {
+    private Half open(
+            String database,
+            Sent command,
+            Optional<BsonTimestamp> snapshot,
+            Pipeline pipeline,
+            Routing routing,
+            Operation operation) {
+        Sent sent = snapshot.map(command::at).orElse(command);
         Collation collation = collation(routing, sent, pipeline, operation);
         Target target = services.gather()
                 .broadcasts()
@@ -299,7 +328,8 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
             MergedCursor cursor =
                     new MergedCursor(opened.cursors(), MergedCursor.Shape.PLAIN, services.threads(), services.clock());
             // Without any shard there are no documents, but a pipeline such as $count may answer all the same.
-            return new Half(cursor, target.shards().isEmpty() ? pipeline : new Pipeline(List.of()), collation);
+            return new Half(
+                    cursor, target.shards().isEmpty() ? pipeline : new Pipeline(List.of()), collation, snapshot);
         }
         Pipeline.Split split = pipeline.split();
         OpenOnShards.Opened opened =
@@ -315,7 +345,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
                         false),
                 services.threads(),
                 services.clock());
-        return new Half(merged, split.routerAfterMerge(), collation);
+        return new Half(merged, split.routerAfterMerge(), collation, snapshot);
     }
 
     private static DocumentStream stream(MergedCursor merged, StreamCursor.Current current) {

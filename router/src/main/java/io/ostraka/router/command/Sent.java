@@ -3,6 +3,7 @@ package io.ostraka.router.command;
 import io.ostraka.command.admin.QuerySettings;
 import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.transaction.RouterTimestamp;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -16,6 +17,7 @@ import io.ostraka.router.routing.Routing;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 
 /**
@@ -114,5 +116,10 @@ record Sent(
             sent.put("let", RawDocument.of(variables.toLet()));
         }
         return routing.addVersions(sent, shard).build();
+    }
+
+    /** Returns this command reading at a cluster time. */
+    Sent at(BsonTimestamp snapshot) {
+        return new Sent(RouterTimestamp.SNAPSHOT.addTo(command, snapshot), pipeline, variables, cursor, collation);
     }
 }

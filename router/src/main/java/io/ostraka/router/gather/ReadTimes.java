@@ -10,6 +10,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
@@ -59,17 +60,27 @@ public final class ReadTimes {
                 || !READS.contains(operation.command())
                 || !requests.getFirst().read()
                 || requests.getFirst().command().find("shardVersion") == null
-                || !(operation.options().readConcern().orElse(RawDocument.EMPTY).get("afterClusterTime")
-                        instanceof BsonTimestamp after)) {
+                || RouterTimestamp.SNAPSHOT.isIn(requests.getFirst().command())) {
             return requests;
         }
+        return causalSnapshot(operation).map(snapshot -> at(snapshot, requests)).orElse(requests);
+    }
+
+    /** Chooses a snapshot time if the operation is a causally consistent read. */
+    public Optional<BsonTimestamp> causalSnapshot(Operation operation) {
+        if (operation.isInTransaction()
+                || !(operation.options().readConcern().orElse(RawDocument.EMPTY).get("afterClusterTime")
+                        instanceof BsonTimestamp after)) {
+            return Optional.empty();
+        }
+        checkReadConcern(operation);
         boolean primary = operation
                 .options()
                 .readPreference()
                 .map(preference -> new BsonString("primary").equals(preference.get("mode")))
                 .orElse(true);
         // A secondary would have to wait for a new write to reach the current time.
-        return at(primary ? next() : Collections.max(List.of(after, time.operationTime())), requests);
+        return Optional.of(primary ? next() : Collections.max(List.of(after, time.operationTime())));
     }
 
     /** Makes all requests read at one time. A shard that cannot do so returns StaleConfig. */

@@ -5,7 +5,9 @@ import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.query.run.DocumentStream;
+import java.util.Optional;
 import java.util.function.Function;
+import org.bson.BsonTimestamp;
 
 /**
  * A cursor over a stream that runs here, such as the second half of a pipeline. The stream is made when it is first
@@ -16,8 +18,32 @@ public final class StreamCursor implements OpenCursor {
     public static final class Current {
         private volatile Operation operation;
 
+        private final Operation.Options opened;
+        private volatile Optional<BsonTimestamp> snapshot = Optional.empty();
+
         public Current(Operation opener) {
             operation = opener;
+            opened = opener.options();
+        }
+
+        /** Returns the current operation with the opener's read concern, which a {@code getMore} does not repeat. */
+        public Operation forJoin() {
+            Operation now = operation;
+            return opened.readConcern()
+                    .filter(_ -> !now.isInTransaction())
+                    .map(concern ->
+                            now.part(now.command(), now.request(), now.options().withReadConcern(concern)))
+                    .orElse(now);
+        }
+
+        /** Returns the time at which a causally consistent pipeline reads all its collections. */
+        public Optional<BsonTimestamp> snapshot() {
+            return snapshot;
+        }
+
+        public Current at(Optional<BsonTimestamp> time) {
+            snapshot = time;
+            return this;
         }
 
         public Operation operation() {
