@@ -30,6 +30,7 @@ class StructureTest {
         "sharding.config",
         "router",
         "server",
+        "backup",
         "lab"
     };
 

@@ -129,7 +129,8 @@ public final class BackupCommands {
         return RedoLog.load(view.store())
                 .retainedFrom(lease)
                 .orElseThrow(() -> ErrorCode.CURSOR_NOT_FOUND.because(
-                        "The backup's lease on replica set %s has expired or exceeded its size limit", set.name()));
+                        "Replica set %s no longer keeps the redo log for this backup: its lease was released, expired or exceeded its size limit",
+                        set.name()));
     }
 
     private BsonDocument checkpoint(CheckpointRequest request) {
