@@ -1,5 +1,6 @@
 package io.ostraka.router.monitor;
 
+import io.ostraka.command.request.FindChunksRequest;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.RoutingTable;
@@ -10,14 +11,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.bson.BsonBinary;
 import org.bson.BsonDocument;
-import org.bson.BsonTimestamp;
-import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 
 /** A collection's chunks by position. Routing tables hold only encoded bounds, so the few that are shown are fetched. */
@@ -61,15 +60,17 @@ final class ChunkIndex {
     IntFunction<BsonDocument> fetchBounds(Collection<Integer> positions, ClusterProbe probe) {
         Map<Integer, BsonDocument> bounds =
                 new HashMap<>(Map.of(chunks.size(), table.key().highestBound()));
-        List<BsonTimestamp> versions = positions.stream()
+        Set<Long> versions = positions.stream()
                 .filter(position -> position < chunks.size())
-                .map(position -> new BsonTimestamp(chunks.get(position).version()))
-                .toList();
-        for (BsonDocument chunk : probe.find(
-                "chunks",
-                new Document("uuid", new BsonBinary(table.head().uuid()))
-                        .append("lastmod", new Document("$in", versions)))) {
-            bounds.put(positionOf(table.key().encodeBound(chunk.getDocument("min"))), chunk.getDocument("min"));
+                .map(position -> chunks.get(position).version())
+                .collect(Collectors.toSet());
+        for (BsonDocument chunk : probe.chunks(new FindChunksRequest(table.namespace(), versions))) {
+            BsonDocument min = chunk.getDocument("min");
+            if (List.copyOf(min.keySet()).equals(table.key().fields())) {
+                bounds.put(
+                        Collections.binarySearch(lowerBounds, table.key().encodeBound(min), Arrays::compareUnsigned),
+                        min);
+            }
         }
         if (!bounds.keySet().containsAll(positions)) {
             throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(

@@ -3,6 +3,7 @@ package io.ostraka.router.monitor;
 import static io.ostraka.router.monitor.Replies.number;
 import static io.ostraka.router.monitor.Replies.range;
 
+import io.ostraka.command.request.FindChunksRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.RoutingTable;
@@ -12,11 +13,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.bson.BsonArray;
-import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ChunkMap {
     private static final int MAX_RANGES = 200;
-    private static final int MAX_LISTED = 1_000;
+    private static final int MAX_ZONE_RANGES = 1_000;
     private static final long SIZE_TIMEOUT_MILLIS = 30_000;
 
     /** Measuring ranges scans the shard key index, so larger collections are measured only on request. */
@@ -93,8 +93,13 @@ final class ChunkMap {
             List<Document> owned = ranges.stream()
                     .filter(range -> range.get("owners", Document.class).containsKey(shard.name()))
                     .toList();
-            Document request =
-                    new Document("_shardsvrChunkSizes", table.namespace().toString()).append("ranges", owned);
+            Document request = new Document(
+                            "_shardsvrChunkSizes", table.namespace().toString())
+                    .append(
+                            "ranges",
+                            owned.stream()
+                                    .map(range -> new Document("min", range.get("min")).append("max", range.get("max")))
+                                    .toList());
             Operation limited = probe.limited(SIZE_TIMEOUT_MILLIS);
             BsonArray bytes = probe.services
                     .shards()
@@ -113,21 +118,19 @@ final class ChunkMap {
     }
 
     private List<Document> zones() {
-        return first("tags", new Document("ns", table.namespace().toString()))
+        return probe
+                .read(new Document("find", "tags")
+                        .append("filter", new Document("ns", table.namespace().toString()))
+                        .append("limit", MAX_ZONE_RANGES))
+                .stream()
                 .map(zone -> locate(zone).append("zone", zone.get("tag")))
                 .toList();
     }
 
     private List<Document> jumbo() {
-        return first("chunks", new Document("uuid", new BsonBinary(table.head().uuid())).append("jumbo", true))
+        return probe.chunks(new FindChunksRequest(table.namespace(), Set.of())).stream()
                 .map(chunk -> locate(chunk).append("shard", chunk.get("shard")))
                 .toList();
-    }
-
-    private Stream<BsonDocument> first(String collection, Document filter) {
-        return probe
-                .read(new Document("find", collection).append("filter", filter).append("limit", MAX_LISTED))
-                .stream();
     }
 
     /** Describes a range by the chunks that it overlaps. */

@@ -5,6 +5,7 @@ import static io.ostraka.router.monitor.Replies.problem;
 import static io.ostraka.router.monitor.Replies.section;
 import static io.ostraka.router.monitor.Replies.text;
 
+import io.ostraka.command.request.FindChunksRequest;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import java.util.ArrayList;
@@ -20,7 +21,6 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonValue;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 
@@ -41,7 +41,7 @@ final class ClusterOverview {
         this.probe = probe;
     }
 
-    Document build(String self, JumboCounts jumbo) {
+    Document build(String self) {
         ReplicaSetHealth config = ReplicaSetHealth.of(probe, ShardId.CONFIG);
         boolean hasMetadata = config.primary().isPresent();
         List<ShardId> ids =
@@ -59,7 +59,10 @@ final class ClusterOverview {
         if (hasMetadata) {
             routers.addAll(probe.routers());
             addShardMetadata(movements);
-            addCollections(ids, load, jumbo.get(probe));
+            addCollections(
+                    ids,
+                    load,
+                    section(probe.runOnConfig("admin", new Document(FindChunksRequest.COUNT_JUMBO, 1)), "counts"));
             addBalancer();
         }
         return reply.append(
@@ -109,7 +112,7 @@ final class ClusterOverview {
 
     private record CollectionLoad(BsonDocument metadata, KeySamples load) {}
 
-    private void addCollections(List<ShardId> ids, KeySamples total, Map<BsonValue, Long> jumbo) {
+    private void addCollections(List<ShardId> ids, KeySamples total, BsonDocument jumbo) {
         Map<UUID, List<KeySamples.Window>> windows =
                 total.windows().stream().collect(Collectors.groupingBy(KeySamples.Window::collection));
         List<CollectionLoad> busiestFirst = probe.shardedCollections().stream()
@@ -140,8 +143,8 @@ final class ClusterOverview {
                 HotSpots.diagnose(probe, probe.table(namespace), ids, LOAD_MILLIS, hot -> quietest(hot, total))
                         .ifPresent(found -> problems.add(found.append("ns", namespace.toString())));
             }
-            Long jumboChunks = jumbo.get(collection.metadata().get("uuid"));
-            if (jumboChunks != null) {
+            long jumboChunks = Replies.number(jumbo, namespace.toString());
+            if (jumboChunks > 0) {
                 problems.add(problem(
                                 "jumboChunks",
                                 namespace + " has " + jumboChunks

@@ -4,6 +4,7 @@ import static io.ostraka.router.monitor.Replies.flag;
 import static io.ostraka.router.monitor.Replies.number;
 import static io.ostraka.router.monitor.Replies.text;
 
+import io.ostraka.command.request.FindChunksRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -145,5 +146,9 @@ final class ClusterProbe {
                 .filter(_ -> routing.isSharded())
                 .orElseThrow(
                         () -> ErrorCode.NAMESPACE_NOT_SHARDED.because("Collection '%s' is not sharded", namespace));
+    }
+
+    List<BsonDocument> chunks(FindChunksRequest request) {
+        return Replies.list(runOnConfig("admin", request.toDocument()), "chunks");
     }
 }

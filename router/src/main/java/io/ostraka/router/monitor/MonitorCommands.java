@@ -59,7 +59,6 @@ public final class MonitorCommands {
     private final ClusterServices services;
     private final ClusterClient client;
     private final String host;
-    private final JumboCounts jumbo = new JumboCounts();
 
     public MonitorCommands(ClusterServices services, ClusterClient client, String host) {
         this.services = services;
@@ -71,7 +70,7 @@ public final class MonitorCommands {
         return List.of(
                 command(
                         DiagnosticSpecs.CLUSTER_OVERVIEW.withParser(Fields::own),
-                        (_, probe) -> new ClusterOverview(probe).build(host, jumbo)),
+                        (_, probe) -> new ClusterOverview(probe).build(host)),
                 command(
                         DiagnosticSpecs.CHUNK_MAP.withParser(ChunkMapRequest::parse),
                         (request, probe) ->

@@ -28,6 +28,7 @@ import io.ostraka.sharding.config.balancer.Defragmenter;
 import io.ostraka.sharding.config.chunks.ChunkCommands;
 import io.ostraka.sharding.config.chunks.ChunkCommitCommands;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
+import io.ostraka.sharding.config.chunks.ChunkQueries;
 import io.ostraka.sharding.config.collections.ChangeCollectionCommand;
 import io.ostraka.sharding.config.collections.CollectionDdlCommands;
 import io.ostraka.sharding.config.collections.RefineCommand;
@@ -278,6 +279,7 @@ public final class ConfigServer implements AutoCloseable {
         List<Command<?>> all = new ArrayList<>();
         all.addAll(new RoutingCommands(services).all());
         all.addAll(new ChunkCommitCommands(services, moves).all());
+        all.addAll(ChunkQueries.commands(services));
         all.addAll(new ChunkCommands(services, moves).all());
         all.addAll(new CollectionDdlCommands(services).all());
         all.addAll(new BalancerCommands(services, balancer, moves).all());
