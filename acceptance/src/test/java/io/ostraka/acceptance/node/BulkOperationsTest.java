@@ -3,6 +3,8 @@ package io.ostraka.acceptance.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.MongoBulkWriteException;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.BulkWriteOptions;
@@ -14,6 +16,7 @@ import com.mongodb.client.model.UpdateOneModel;
 import com.mongodb.client.model.UpdateOptions;
 import com.mongodb.client.model.WriteModel;
 import io.ostraka.acceptance.support.SharedCluster;
+import io.ostraka.server.embedded.EmbeddedCluster;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -28,9 +31,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** The shortcuts for large inputs return what the plain algorithms would. */
 @ExtendWith(SharedCluster.class)
 class BulkOperationsTest {
-    private static MongoCollection<Document> collection(SharedCluster shared, String name, int size) {
+    private static MongoCollection<Document> collection(MongoClient client, String name, int size) {
         MongoCollection<Document> collection =
-                shared.client().getDatabase("bulkOperations").getCollection(name);
+                client.getDatabase("bulkOperations").getCollection(name);
         collection.insertMany(IntStream.range(0, size)
                 .mapToObj(id -> new Document("_id", id).append("a", id % 7).append("u", id))
                 .toList());
@@ -54,8 +57,8 @@ class BulkOperationsTest {
                     new UpdateOptions().upsert(random.nextBoolean())));
         }
         random.ints(30, 0, 12).forEach(value -> statements.add(new DeleteOneModel<>(new Document("a", value))));
-        MongoCollection<Document> batched = collection(shared, "batched", 20);
-        MongoCollection<Document> single = collection(shared, "single", 20);
+        MongoCollection<Document> batched = collection(shared.client(), "batched", 20);
+        MongoCollection<Document> single = collection(shared.client(), "single", 20);
         for (MongoCollection<Document> each : List.of(batched, single)) {
             each.createIndex(new Document("a", 1));
             each.createIndex(
@@ -86,7 +89,7 @@ class BulkOperationsTest {
 
     @Test
     void anIndexBuiltUnderWritesIsComplete(SharedCluster shared) {
-        MongoCollection<Document> collection = collection(shared, "built", 25_000);
+        MongoCollection<Document> collection = collection(shared.client(), "built", 25_000);
         CompletableFuture<String> build =
                 CompletableFuture.supplyAsync(() -> collection.createIndex(new Document("a", 1)));
         Random random = new Random(1);
@@ -103,22 +106,30 @@ class BulkOperationsTest {
     }
 
     @Test
-    void aSampleWeightsShardsByTheirSize(SharedCluster shared) {
-        MongoCollection<Document> collection = collection(shared, "sampled", 10_000);
-        MongoDatabase admin = shared.client().getDatabase("admin");
+    void aSampleWeightsShardsByTheirSize() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start();
+                MongoClient client = MongoClients.create(cluster.connectionString(0))) {
+            checkSample(client);
+        }
+    }
+
+    private static void checkSample(MongoClient client) {
+        MongoCollection<Document> collection = collection(client, "sampled", 10_000);
+        MongoDatabase admin = client.getDatabase("admin");
         admin.runCommand(Document.parse("{shardCollection: 'bulkOperations.sampled', key: {_id: 1}}"));
-        MongoDatabase config = shared.client().getDatabase("config");
+        MongoDatabase config = client.getDatabase("config");
         Object primary = config.getCollection("databases")
                 .find(Filters.eq("bulkOperations"))
                 .first()
                 .get("primary");
-        admin.runCommand(Document.parse("{moveRange: 'bulkOperations.sampled', min: {_id: 0}, max: {_id: 2000}}")
+        Document move = Document.parse("{moveRange: 'bulkOperations.sampled', min: {_id: 0}, max: {_id: 2000}}")
                 .append(
                         "toShard",
                         config.getCollection("shards")
                                 .find(Filters.ne("_id", primary))
                                 .first()
-                                .get("_id")));
+                                .get("_id"));
+        admin.runCommand(move);
         List<Document> pipeline = List.of(Document.parse("{$sample: {size: 50}}"));
         assertThat(collection.countDocuments(Filters.gte("_id", 0))).isEqualTo(10_000);
         assertThat(collection.aggregate(pipeline).explain().toJson()).contains("MULTI_ITERATOR");

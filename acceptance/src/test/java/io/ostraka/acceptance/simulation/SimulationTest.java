@@ -69,9 +69,7 @@ class SimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {14_279_319_669_316L, 14_906_741_712_077L, 16_240_097_880_967L})
     void changesOfACollectionLeaveNothingBehind(long seed) {
-        try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT)) {
-            live(seed, resources, Mutant.NONE, this::change);
-        }
+        live(seed, Mutant.NONE, this::change);
         assertThat(lives).hasValue(LIVES);
     }
 
@@ -162,34 +160,34 @@ class SimulationTest {
         AtomicInteger next = new AtomicInteger();
         AtomicReference<AssertionError> failure = new AtomicReference<>();
         List<CompletableFuture<Void>> running = new ArrayList<>();
-        try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT)) {
-            for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
-                running.add(CompletableFuture.runAsync(
-                        () -> {
-                            int at = next.getAndIncrement();
-                            while (at < number && failure.get() == null) {
-                                try {
-                                    live(first + at, resources, mutant, life);
-                                } catch (AssertionError failed) {
-                                    failure.compareAndSet(null, failed);
-                                }
-                                at = next.getAndIncrement();
+        for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
+            running.add(CompletableFuture.runAsync(
+                    () -> {
+                        int at = next.getAndIncrement();
+                        while (at < number && failure.get() == null) {
+                            try {
+                                live(first + at, mutant, life);
+                            } catch (AssertionError failed) {
+                                failure.compareAndSet(null, failed);
                             }
-                        },
-                        task -> Thread.ofPlatform().name("world").start(task)));
-            }
-            running.forEach(CompletableFuture::join);
+                            at = next.getAndIncrement();
+                        }
+                    },
+                    task -> Thread.ofPlatform().name("world").start(task)));
         }
+        running.forEach(CompletableFuture::join);
         return Optional.ofNullable(failure.get());
     }
 
-    private void live(long seed, StorageResources resources, Mutant mutant, Life life) {
+    private void live(long seed, Mutant mutant, Life life) {
         Random random = new Random(seed);
         Scheduler scheduler = new Scheduler(random.nextLong());
         LossyNetwork network =
                 new LossyNetwork(scheduler, random.nextLong(), random.nextDouble(LOSES), random.nextDouble(DELAYS));
         network.heal();
-        try (WorldFolder folder = new WorldFolder()) {
+        // A cache shared between worlds would let one block on the other while its clock runs ahead.
+        try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
+                WorldFolder folder = new WorldFolder()) {
             scheduler.run(() -> {
                 try (World world = new World(scheduler, random, network, folder.path(), resources, mutant, shards)) {
                     for (int i = 0; i < LIVES; i++) {

@@ -89,6 +89,13 @@ public final class ChunkMigrations {
             boolean waitForDelete,
             Operation operation) {
         services.awaitShape(namespace, operation);
+        // A retried request finds its first attempt running. After that, there is nothing left to move unless it
+        // aborted.
+        for (MovePlan same : services.plans().of(namespace)) {
+            if (same.min().equals(min) && same.max().equals(max) && same.to().equals(to)) {
+                var _ = operation.await(services.moves().run(same));
+            }
+        }
         Optional<MovePlan> plan = services.plans().open(namespace, min, max, to, waitForDelete);
         if (plan.isEmpty()) {
             return;
