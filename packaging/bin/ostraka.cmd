@@ -6,6 +6,7 @@ set "JAVA=java"
 if defined JAVA_HOME set "JAVA=%JAVA_HOME%\bin\java"
 if defined OSTRAKA_JAVA_HOME set "JAVA=%OSTRAKA_JAVA_HOME%\bin\java"
 if not defined OSTRAKA_JVM_OPTIONS set OSTRAKA_JVM_OPTIONS="@%ROOT%\conf\jvm.options"
+if defined OSTRAKA_MEMORY set OSTRAKA_JVM_OPTIONS=%OSTRAKA_JVM_OPTIONS% -XX:MaxRAM=%OSTRAKA_MEMORY%
 set "PROGRAM="
 if /i "%~n0"=="mongod" set "PROGRAM=mongod"
 if /i "%~n0"=="mongos" set "PROGRAM=mongos"

@@ -26,7 +26,7 @@ public record StorageLimits(
 
     /** Returns limits for a cache size and this machine's processors. */
     public static StorageLimits forCache(long bytes) {
-        long writeBuffers = Math.min(bytes / 2, Math.clamp(bytes / 8, 64L << 20, 1L << 30));
+        long writeBuffers = Math.min(bytes / 2, Math.clamp(bytes / 8, 128L << 20, 1L << 30));
         return new StorageLimits(
                 bytes,
                 writeBuffers,

@@ -6,6 +6,7 @@ import io.ostraka.server.embedded.ClusterProcesses;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import io.ostraka.server.log.ServerLog;
+import io.ostraka.server.options.CacheSize;
 import io.ostraka.server.options.HttpOptions;
 import io.ostraka.server.options.OptionError;
 import io.ostraka.server.options.Spelling;
@@ -133,6 +134,7 @@ final class ClusterCommand {
         check("--members", members, 1, ClusterSettings.MAX_MEMBERS);
         check("--port", port, 0, 65_535 - (shards + 1) * members - routers);
         ClusterSettings settings = ClusterSettings.DEFAULT
+                .withMemoryBytes(CacheSize.standard())
                 .withShards(shards)
                 .withMembers(members)
                 .withRouters(routers)

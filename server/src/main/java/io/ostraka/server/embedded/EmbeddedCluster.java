@@ -93,14 +93,7 @@ public final class EmbeddedCluster implements AutoCloseable {
                 ? Optional.of(new PartitionedNetwork(new InMemoryNetwork(new Sockets(FrameBounds.DEFAULT, clock))))
                 : Optional.empty();
         faults = new ClusterFaults(network, clock, this::reopen);
-        StorageLimits standard = StorageLimits.DEFAULT;
-        resources = StorageResources.open(new StorageLimits(
-                settings.memoryBytes(),
-                settings.memoryBytes() / 2,
-                Math.min(standard.memtableBytes(), settings.memoryBytes() / 4),
-                standard.journalBytes(),
-                standard.backgroundJobs(),
-                standard.diskReserveBytes()));
+        resources = StorageResources.open(StorageLimits.forCache(settings.memoryBytes()));
     }
 
     /** Starts the smallest cluster that spreads data: {@link ClusterSettings#DEFAULT}. */

@@ -6,7 +6,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Reads the size of the storage cache. */
 @NullMarked
-final class CacheSize {
+public final class CacheSize {
     private static final String GIGABYTES = "wiredTigerCacheSizeGB";
     private static final String FRACTION = "wiredTigerCacheSizePct";
     private static final long MIN_BYTES = 32 << 20;
@@ -14,12 +14,16 @@ final class CacheSize {
     private CacheSize() {}
 
     /** The default follows the heap limit, which the JVM derives from the machine, the container or {@code -XX:MaxRAM}. */
-    static long of(Given given) {
+    public static long standard() {
         long heap = Runtime.getRuntime().maxMemory();
+        return Math.max(MIN_BYTES, Math.min(heap / 4 * 3, (physicalBytes() - heap) / 2));
+    }
+
+    static long of(Given given) {
         long bytes = given.value(GIGABYTES)
                 .map(text -> (long) (number(GIGABYTES, text, 10_000) * (1L << 30)))
                 .or(() -> given.value(FRACTION).map(text -> (long) (fraction(text) * (double) physicalBytes())))
-                .orElseGet(() -> Math.min(heap / 4 * 3, (physicalBytes() - heap) / 2));
+                .orElseGet(CacheSize::standard);
         return Math.max(MIN_BYTES, bytes);
     }
 

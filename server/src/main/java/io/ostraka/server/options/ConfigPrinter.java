@@ -71,6 +71,10 @@ final class ConfigPrinter {
                     root,
                     "operationProfiling.mode",
                     List.of("off", "slowOp", "all").get(settings.slow().level()));
+            put(
+                    root,
+                    "storage.wiredTiger.engineConfig.cacheSizeGB",
+                    Math.round(settings.cacheBytes() * 100.0 / (1 << 30)) / 100.0);
             put(root, "storage.dbPath", settings.dbpath().toString());
             put(root, "replication.oplogSizeMB", settings.oplog().megabytes());
         }

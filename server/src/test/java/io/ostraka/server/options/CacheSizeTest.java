@@ -1,0 +1,33 @@
+package io.ostraka.server.options;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CacheSizeTest {
+    private static long size(String... arguments) {
+        return ServerSettings.parse("mongod", List.of(arguments))
+                .settings()
+                .orElseThrow()
+                .cacheBytes();
+    }
+
+    @Test
+    void bothOptionsSetTheSize() {
+        assertThat(size("--wiredTigerCacheSizeGB", "0.25")).isEqualTo(256 << 20);
+        assertThat(size("--wiredTigerCacheSizePct", "0.5"))
+                .isEqualTo(size("--wiredTigerCacheSizePct", "50"))
+                .isGreaterThan(size("--wiredTigerCacheSizePct", "10"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "NaN", "1GB", "10001"})
+    void aBadSizeIsRejected(String text) {
+        assertThatThrownBy(() -> size("--wiredTigerCacheSizeGB", text))
+                .hasMessageContaining("must be a positive number");
+    }
+}
