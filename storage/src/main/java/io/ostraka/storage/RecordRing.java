@@ -136,6 +136,7 @@ final class RecordRing implements AutoCloseable {
         }
     }
 
+    @SuppressWarnings("MustBeClosedChecker") // The arena is closed with the ring.
     private long allocate(int size) {
         if (offset(head) + size > CHUNK_BYTES) {
             head += CHUNK_BYTES - offset(head);
@@ -156,7 +157,7 @@ final class RecordRing implements AutoCloseable {
 
     /** Consecutive records use consecutive buckets, so a collection rarely collides with itself. */
     private int bucket(long collection, long number) {
-        return (int) ((number + (collection * 0x9E3779B97F4A7C15L >>> 32)) * WAYS) & (slots.length - 1);
+        return (int) ((number + ((collection * 0x9E3779B97F4A7C15L) >>> 32)) * WAYS) & (slots.length - 1);
     }
 
     private static long tag(long collection) {

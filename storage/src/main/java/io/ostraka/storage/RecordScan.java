@@ -55,9 +55,8 @@ public final class RecordScan implements AutoCloseable {
 
     private byte @Nullable [] nextStored() {
         while (iteratorAt <= number) {
-            ended = !(iteratorAt > 0 && number - iteratorAt <= SHORT_LAG
-                    ? rows.next()
-                    : rows.seek(store.key(RecordId.of(number + 1))));
+            boolean near = iteratorAt > 0 && number - iteratorAt <= SHORT_LAG;
+            ended = !(near ? rows.next() : rows.seek(store.key(RecordId.of(number + 1))));
             if (ended) {
                 return null;
             }

@@ -143,10 +143,7 @@ record StoreHandles(
                     .setMaxWriteBufferNumber(3)
                     // Each index seek visits every level 0 file, while record reads have a cache and a filter.
                     .setLevel0FileNumCompactionTrigger(family == Family.RECORDS ? 12 : 4)
-
-                    // The oplog has a fixed size and is rarely read, so compressing it is not worth the CPU time.
-                    .setCompressionType(
-                            family == Family.OPLOG ? CompressionType.NO_COMPRESSION : CompressionType.LZ4_COMPRESSION)
+                    .setCompressionType(CompressionType.LZ4_COMPRESSION)
                     .setLevelCompactionDynamicLevelBytes(true);
             options.add(result);
             return result;

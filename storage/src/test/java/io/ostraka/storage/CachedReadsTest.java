@@ -34,7 +34,7 @@ class CachedReadsTest {
         Random random = new Random(seed);
         NavigableMap<Integer, byte[]> model = new TreeMap<>();
         List<Past> snapshots = new ArrayList<>();
-        try (StorageResources resources = StorageResources.open(StorageLimits.forCache(seed * 10L << 20));
+        try (StorageResources resources = StorageResources.open(StorageLimits.forCache((seed * 10L) << 20));
                 Engine engine = Engine.open(directory, resources, Engine.Journal.ELSEWHERE)) {
             for (int round = 0; round < 120; round++) {
                 write(engine, model, random);
