@@ -33,7 +33,7 @@ copy_licenses() {
       (cd "$directory" && "$jdk/jar" xf "$jar" "@$target/notices")
     fi
   done
-  cp "$target/generated-sources/license/THIRD-PARTY.txt" "$stage/licenses"
+  cp "$target/generated-sources/license/THIRD-PARTY.txt" packaging/COPYRIGHTS.txt "$stage/licenses"
   # Many jars carry no licence file. The SBOM has the standard text of each licence.
   awk -F'"' '$2 == "id" { id = $4 } $2 == "content" && length($4) > 256 && !seen[id]++ { print id, $4 }' "$target/bom.json" |
     while read -r id text; do base64 --decode <<< "$text" > "$stage/licenses/$id.txt"; done
