@@ -1,5 +1,6 @@
 package io.ostraka.junit;
 
+import com.mongodb.MongoCommandException;
 import com.mongodb.MongoNamespace;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
@@ -91,9 +92,16 @@ public final class TestCluster {
         return database().getCollection(collection);
     }
 
-    /** Splits a chunk so that a new one starts at the given shard key value. */
+    /** Splits a chunk so that a new one starts at the given shard key value. Idempotent. */
     public void splitAt(String collection, Bson keyValue) {
-        runAdmin(command("split", collection).append("middle", keyValue));
+        try {
+            runAdmin(command("split", collection).append("middle", keyValue));
+        } catch (MongoCommandException e) {
+            // CannotSplit means that the boundary exists. A fixed database keeps the chunks of earlier tests.
+            if (!e.getErrorCodeName().equals("CannotSplit")) {
+                throw e;
+            }
+        }
     }
 
     /** Moves the chunk that contains a shard key value, and waits until the donor has deleted its copy. */

@@ -24,6 +24,8 @@ class FaultInjectionTest {
         Document high = new Document("_id", 20);
         orders.insertMany(List.of(low, high));
         cluster.splitAt("orders", high);
+        // Splitting at an existing boundary succeeds.
+        cluster.splitAt("orders", high);
         cluster.moveChunk("orders", low, "shard0");
         cluster.moveChunk("orders", high, "shard1");
 

@@ -20,7 +20,7 @@ class SecuredBackupTest {
     @Test
     void needsTheBackupRoleAndRestoresUsers() {
         Path archive = directory.resolve("archive");
-        Path target = directory.resolve("restored");
+        Path target = directory.resolve("it's restored");
         ClusterSettings settings = ClusterSettings.DEFAULT.withShards(1);
         try (EmbeddedCluster cluster = EmbeddedCluster.start(settings.withAuthentication());
                 MongoClient root = MongoClients.create(cluster.connectionString())) {
@@ -34,7 +34,7 @@ class SecuredBackupTest {
             ToolRun.succeeds("backup", "--uri", uri("operator", cluster), "--to", archive);
         }
         assertThat(ToolRun.succeeds("restore", "--from", archive, "--to", target))
-                .contains("--auth");
+                .contains("--auth", "--data '", "it'\\''s restored' ");
         assertThatThrownBy(() -> EmbeddedCluster.start(settings.withFolder(target)))
                 .hasMessageContaining("uses access control");
         try (EmbeddedCluster cluster =

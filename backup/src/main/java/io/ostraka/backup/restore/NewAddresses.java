@@ -105,7 +105,7 @@ final class NewAddresses {
     /** Returns the commands that start the restored deployment. */
     List<String> startCommands(Path target, List<Manifest.Part> parts, boolean secured) {
         if (isEmbedded()) {
-            return List.of("ostraka cluster --data " + target + " --shards " + (parts.size() - 1)
+            return List.of("ostraka cluster --data " + quote(target) + " --shards " + (parts.size() - 1)
                     + (secured ? " --auth" : ""));
         }
         String key = secured ? " --keyFile FILE" : "";
@@ -115,12 +115,22 @@ final class NewAddresses {
             String role = (isConfig(part) ? " --configsvr" : " --shardsvr") + " --bind_ip "
                     + host.substring(0, host.lastIndexOf(':')) + " --port " + port(host);
             commands.add("ostraka mongod --replSet " + part.replicaSet() + " --dbpath "
-                    + target.resolve(part.replicaSet()) + (manifest.isSharded() ? role : "") + key);
+                    + quote(target.resolve(part.replicaSet())) + (manifest.isSharded() ? role : "") + key);
         }
         if (manifest.isSharded()) {
             commands.add("ostraka mongos --configdb " + configServers() + key);
         }
         return commands;
+    }
+
+    /** Quotes a path if the platform's shell would split or expand it. */
+    private static String quote(Path path) {
+        String text = path.toString();
+        if (text.matches("[\\w./-]+")) {
+            return text;
+        }
+        boolean windows = path.getFileSystem().getSeparator().equals("\\");
+        return windows ? '"' + text + '"' : "'" + text.replace("'", "'\\''") + "'";
     }
 
     private static boolean isConfig(Manifest.Part part) {
