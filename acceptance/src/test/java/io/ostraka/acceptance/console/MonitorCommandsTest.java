@@ -113,6 +113,15 @@ class MonitorCommandsTest {
     }
 
     @Test
+    void labelsEscapeOnlyInvisibleCharacters() {
+        console.shard("labels", "k");
+        String key = "\"हिन्दी コーヒー 😀 \\u202e \\\\u0301\"";
+        console.admin.run("{split: 'd.labels', middle: {k: " + key + "}}");
+        assertThat(list(console.admin.run("{chunkMap: 'd.labels'}"), "ranges").getLast())
+                .containsEntry("from", key);
+    }
+
+    @Test
     void broadcastsAreMergedAcrossRoutersUntilTheKeyChanges() {
         var collection = console.shard("wide", "k");
         collection.insertMany(documents(200, i -> i));

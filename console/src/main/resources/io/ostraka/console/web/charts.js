@@ -1,7 +1,7 @@
 import { element, muted, number, range, row, shardColor, shardName, styled, time } from "./view.js";
 
 const OWNER_STRIP_WIDTH = 8;
-const KEY_AXIS_WIDTH = 108;
+const KEY_AXIS_WIDTH = 128;
 const theme = (name) => getComputedStyle(document.body).getPropertyValue(name).trim();
 
 /** Owns a uPlot chart while it is in the document, and fits it to its width. */
@@ -47,7 +47,8 @@ function shorten(label) {
   const text = label
     .replace(/^\d{4}-(\d\d-\d\d)T([\d:]+).*/, "$1 $2")
     .replace(/^-?\d{15,}$/, (hash) => Number(hash).toExponential(1));
-  return text.length > 14 ? `${text.slice(0, 13)}…` : text;
+  const characters = [...text];
+  return characters.length > 14 ? `${characters.slice(0, 13).join("")}…` : text;
 }
 
 /** Uses a square root scale, so that light load remains visible beside a hot range. */

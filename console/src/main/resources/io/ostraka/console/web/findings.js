@@ -30,6 +30,7 @@ export function problemCard(problem) {
 function progress({ unit, done, total, secondsLeft }) {
   const amount =
     unit === "bytes" ? `${bytes(done)} of about ${bytes(total)}` : `${number(done)} of ${count(total, "chunk")}`;
+  if (total > 0 && done >= total) return amount;
   return `${amount} · ${secondsLeft === undefined ? "time left unknown" : `about ${duration(Math.max(1, secondsLeft))} left`}`;
 }
 

@@ -111,6 +111,10 @@ final class RecordFile {
     /** Validates the whole first document, because a length prefix can look like a brace or like UTF-16. */
     private static boolean startsWithBson(InputStream in) throws IOException {
         byte[] first = peek(in, bsonLength(in));
+        // Only UTF-32 text starts like a length below 64 KB, so this is BSON even if the document is damaged.
+        if (first.length > 0 && signature(in).matches("(?!fffe)....0000")) {
+            return true;
+        }
         try {
             return first.length > 0 && BsonCheck.document(first, 0, first.length) > 0;
         } catch (CommandException e) {

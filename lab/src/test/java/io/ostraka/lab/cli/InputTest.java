@@ -146,6 +146,7 @@ class InputTest {
     void aTruncatedDumpIsReported() throws IOException {
         byte[] dump = encode("bson");
         assertThat(documents(Arrays.copyOf(dump, dump.length - 3)).err()).contains("ends inside a BSON document");
+        assertThat(documents(Arrays.copyOf(dump, 9)).err()).contains("ends inside a BSON document");
     }
 
     @Test

@@ -52,8 +52,13 @@ final class ChunkIndex {
 
     /** Counts the chunks between two positions by shard. */
     Map<String, Long> owners(int from, int to) {
-        return chunks.subList(from, to).stream()
-                .collect(Collectors.groupingBy(chunk -> chunk.owner().name(), TreeMap::new, Collectors.counting()));
+        Map<String, long[]> counts = new HashMap<>();
+        for (int i = from; i < to; i++) {
+            counts.computeIfAbsent(chunks.get(i).owner().name(), _ -> new long[1])[0]++;
+        }
+        Map<String, Long> sorted = new TreeMap<>();
+        counts.forEach((shard, count) -> sorted.put(shard, count[0]));
+        return sorted;
     }
 
     /** Fetches the lower bounds at these positions. Throws ConflictingOperationInProgress if a chunk has changed. */

@@ -139,7 +139,7 @@ final class ClusterOverview {
             Namespace namespace = Namespace.parse(text(collection.metadata(), "_id"));
             BsonDocument key = section(collection.metadata(), "key");
             KeySamples load = collection.load();
-            if (complete && collections.size() < MAX_DIAGNOSED && load.count() > 0) {
+            if (complete && collections.size() < MAX_DIAGNOSED && HotSpots.needsDiagnosis(load, key, ids)) {
                 HotSpots.diagnose(probe, probe.table(namespace), ids, LOAD_MILLIS, hot -> quietest(hot, total))
                         .ifPresent(found -> problems.add(found.append("ns", namespace.toString())));
             }

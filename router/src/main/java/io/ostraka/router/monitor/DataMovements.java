@@ -80,7 +80,7 @@ final class DataMovements {
         return movements;
     }
 
-    private static Document copying(
+    static Document copying(
             String kind, BsonDocument operation, String description, String phase, List<BsonDocument> copiers) {
         long done = copiers.stream()
                 .mapToLong(copier -> number(copier, "bytesCopied"))
@@ -104,6 +104,10 @@ final class DataMovements {
         return seconds.getMax() > 0 && seconds.getMin() >= 0
                 ? movement.append("secondsLeft", seconds.getMax())
                 : movement;
+    }
+
+    static long drainSecondsLeft(long elapsedMillis, long chunksMoved, long chunksLeft) {
+        return Math.max(1, Math.ceilDiv(elapsedMillis * chunksLeft, chunksMoved * 1_000));
     }
 
     /** Estimates a drain's progress from the migrations in the changelog since it started. */
@@ -141,7 +145,7 @@ final class DataMovements {
         }
         String obstacle = text(probe.runOnConfig("admin", new Document("shardDrainingStatus", shard)), "obstacle");
         if (obstacle.isEmpty() && moved > 0 && left > 0) {
-            drain.append("secondsLeft", Math.max(0, now - started) * left / moved / 1_000);
+            drain.append("secondsLeft", drainSecondsLeft(now - started, moved, left));
         }
         return drain.append(
                 "waitingFor",

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
@@ -41,6 +42,16 @@ final class HotSpots {
                 .filter(shard -> load.ofShard(shard).count() >= threshold);
     }
 
+    /** Decides from the counts alone whether a diagnosis, which fetches and sorts keys, could find anything. */
+    static boolean needsDiagnosis(KeySamples counts, BsonDocument pattern, List<ShardId> shards) {
+        boolean mayBeMonotonic = !pattern.isString(pattern.getFirstKey());
+        return Stream.of(true, false).anyMatch(write -> {
+            KeySamples load = counts.ofKind(write);
+            return isSustained(load)
+                    && ((write && mayBeMonotonic) || hotShard(load, shards).isPresent());
+        });
+    }
+
     /** Returns the problem, if any. {@code quietest} is the shard to which load could move. */
     static Optional<Document> diagnose(
             ClusterProbe probe,
@@ -52,10 +63,10 @@ final class HotSpots {
                 KeySamples.collect(probe, shards, Optional.of(table.head().uuid()), millis, KEY_BUDGET);
         for (boolean write : List.of(true, false)) {
             KeySamples load = samples.ofKind(write);
-            List<KeySamples.Access> accesses = load.accesses(table.key());
             if (!isSustained(load)) {
                 continue;
             }
+            List<KeySamples.Access> accesses = load.accesses(table.key());
             Optional<ShardId> hot = hotShard(load, shards);
             String title = hot.map(shard -> String.format(
                             Locale.ROOT,

@@ -2,6 +2,8 @@ package io.ostraka.router.monitor;
 
 import java.time.Instant;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
@@ -17,6 +19,10 @@ import org.jspecify.annotations.NullMarked;
 /** Reads optional fields of replies, and writes values as mongosh accepts them. */
 @NullMarked
 final class Replies {
+    /** Also matches an escaped backslash, so that the text after it is not taken for an escape. */
+    private static final Pattern ESCAPE = Pattern.compile("\\\\(?:\\\\|u(\\p{XDigit}{4}))");
+
+    private static final Pattern PRINTABLE = Pattern.compile("[\\p{L}\\p{M}\\p{Cs}]");
     private static final JsonWriterSettings SHELL = JsonWriterSettings.builder()
             .outputMode(JsonMode.SHELL)
             .int64Converter((value, writer) -> writer.writeRaw("Long(\"" + value + "\")"))
@@ -60,8 +66,17 @@ final class Replies {
     static String label(BsonDocument key) {
         return key.values().stream()
                 .map(value -> new BsonDocument("", value).toJson(LABEL))
+                .map(Replies::unescapePrintable)
                 .map(json -> json.substring("{\"\": ".length(), json.length() - 1))
                 .collect(Collectors.joining(", "));
+    }
+
+    /** The JSON writer escapes emoji and combining marks, which makes scripts such as Thai unreadable. */
+    private static String unescapePrintable(String json) {
+        return ESCAPE.matcher(json).replaceAll(escape -> {
+            String character = escape.group(1) == null ? "" : Character.toString(Integer.parseInt(escape.group(1), 16));
+            return Matcher.quoteReplacement(PRINTABLE.matcher(character).matches() ? character : escape.group());
+        });
     }
 
     static Document range(BsonDocument min, BsonDocument max) {

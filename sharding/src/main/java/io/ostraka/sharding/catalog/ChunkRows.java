@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The rows of a collection's chunks in order of keys: immutable, and cheap to change, because a changed list shares all blocks of
@@ -60,6 +61,12 @@ final class ChunkRows extends AbstractList<ChunkRow> {
     @Override
     public int size() {
         return before[blocks.size()];
+    }
+
+    /** Avoids the binary search that {@link #get} needs for each row. */
+    @Override
+    public Stream<ChunkRow> stream() {
+        return blocks.stream().flatMap(List::stream);
     }
 
     /** The place of the chunk that holds a key. */

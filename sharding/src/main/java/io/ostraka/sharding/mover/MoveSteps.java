@@ -81,7 +81,7 @@ final class MoveSteps {
     synchronized BsonDocument progress(long expected) {
         double seconds = (clock.nanos() - began) / 1e9;
         long left = step.compareTo(Step.CLONE) > 0 ? 0 : Math.max(0, expected - bytes);
-        long remaining = left == 0 ? 0 : bytes == 0 ? -1 : Math.round(left / (bytes / Math.max(seconds, 1e-3)));
+        long remaining = CopyEstimate.secondsLeft(bytes, left, millis(Step.CLONE) / 1e3);
         return new BsonDocument("secs_running", new BsonInt64((long) seconds))
                 .append("msg", new BsonString(name(step) + ": " + step.name().toLowerCase(Locale.ROOT)))
                 .append("documentsCopied", new BsonInt64(documents))

@@ -11,6 +11,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Bell;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
+import io.ostraka.sharding.mover.CopyEstimate;
 import io.ostraka.sharding.mover.MoverParts;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
 import io.ostraka.sharding.remote.ShardClients;
@@ -80,7 +81,7 @@ final class ReshardReceipt implements ReshardStream.Owner {
         double seconds = (parts.clock().nanos() - began) / 1e9;
         long bytes = sum(CopyCounts::bytes);
         long left = cloned ? 0 : Math.max(0, request.bytes() - bytes);
-        long remaining = left == 0 ? 0 : bytes == 0 ? -1 : Math.round(left / (bytes / Math.max(seconds, 1e-3)));
+        long remaining = CopyEstimate.secondsLeft(bytes, left, seconds);
         return new BsonDocument("recipientState", new BsonString(cloned ? "applying" : "cloning"))
                 .append("remainingOperationTimeEstimatedSecs", new BsonInt64(remaining))
                 .append("approxDocumentsToCopy", new BsonInt64(request.documents()))

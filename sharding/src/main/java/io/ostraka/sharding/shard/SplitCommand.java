@@ -43,12 +43,13 @@ public final class SplitCommand {
                     try (View view = views.open()) {
                         CollectionEntry entry = view.catalog().get(request.namespace());
                         ShardKey key = key(views, request.namespace());
-                        for (BsonDocument range : request.ranges()) {
-                            KeyRange keys = new KeyRange(
-                                    key.encodeBound(range.getDocument("min")),
-                                    key.encodeBound(range.getDocument("max")));
-                            bytes.add(new BsonInt64(SplitPoints.every(view, entry, key, keys, Long.MAX_VALUE, operation)
-                                    .bytes()));
+                        List<KeyRange> ranges = request.ranges().stream()
+                                .map(range -> new KeyRange(
+                                        key.encodeBound(range.getDocument("min")),
+                                        key.encodeBound(range.getDocument("max"))))
+                                .toList();
+                        for (long size : SplitPoints.sizes(view, entry, key, ranges, operation)) {
+                            bytes.add(new BsonInt64(size));
                         }
                     }
                     return new BsonDocument("bytes", bytes);

@@ -44,6 +44,26 @@ record SplitPoints(List<BsonDocument> points, long entries, long bytes, Optional
         return new SplitPoints(walk.points(), walk.entries, walk.entries * mean, walk.lastKey());
     }
 
+    /** Estimates the bytes in each range from its index entries and the mean document size. */
+    static long[] sizes(View view, CollectionEntry entry, ShardKey key, List<KeyRange> ranges, Operation operation) {
+        long[] bytes = new long[ranges.size()];
+        Optional<KeyIndex> index = KeyIndex.of(entry, key);
+        var totals = view.totals(entry);
+        if (index.isEmpty() || totals.documents() == 0) {
+            return bytes;
+        }
+        long mean = Math.max(1, totals.bytes() / totals.documents());
+        for (int i = 0; i < bytes.length; i++) {
+            int position = i;
+            boolean unused = index.get().walk(view, ranges.get(i), Optional.empty(), (_, _) -> {
+                operation.checkAlive();
+                bytes[position] += mean;
+                return true;
+            });
+        }
+        return bytes;
+    }
+
     /** The key in the middle of a range, by count; none if the range holds fewer than two keys. */
     static Optional<BsonDocument> median(
             View view, CollectionEntry entry, ShardKey key, KeyRange range, Operation operation) {

@@ -21,7 +21,9 @@ import io.ostraka.sharding.protocol.ChunkRequests.MoveTopChunkRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -101,6 +103,9 @@ public final class Splitter implements AutoCloseable {
     private final Map<ChunkId, Long> looked = new HashMap<>();
     /** Chunks to look at once more, and from when on: what was counted may not have been there yet. Only the splitter's thread. */
     private final Map<ChunkId, Long> again = new HashMap<>();
+
+    /** Tables with no unchecked chunk. They are immutable, so they need no further scan. Only the splitter's thread. */
+    private Set<RoutingTable> settled = Set.of();
 
     private final Bell due = new Bell();
     private final Set<ChunkId> queue = new LinkedHashSet<>();
@@ -229,6 +234,7 @@ public final class Splitter implements AutoCloseable {
         if (shard.isEmpty()) {
             return;
         }
+        Set<RoutingTable> stillSettled = Collections.newSetFromMap(new IdentityHashMap<>());
         for (CollectionEntry entry : views.catalog().all()) {
             if (entry.ownership().isEmpty()) {
                 continue;
@@ -238,15 +244,27 @@ public final class Splitter implements AutoCloseable {
                 table = refresher.refresh(entry.namespace(), operation()).table();
             }
             table.ifPresent(known -> {
-                for (Chunk chunk : known.chunks()) {
-                    ChunkId id = ChunkId.of(entry.namespace(), chunk);
-                    if (chunk.owner().equals(shard.get())
-                            && !Long.valueOf(chunk.version()).equals(looked.get(id))) {
-                        enqueue(id);
-                    }
+                if (settled.contains(known) || !enqueueUnchecked(entry.namespace(), known, shard.get())) {
+                    stillSettled.add(known);
                 }
             });
         }
+        settled = stillSettled;
+    }
+
+    /** Returns whether the shard has any unchecked chunk in the table. */
+    private boolean enqueueUnchecked(Namespace namespace, RoutingTable table, ShardId shard) {
+        boolean found = false;
+        for (Chunk chunk : table.chunks()) {
+            if (chunk.owner().equals(shard)) {
+                ChunkId id = ChunkId.of(namespace, chunk);
+                if (!Long.valueOf(chunk.version()).equals(looked.get(id))) {
+                    enqueue(id);
+                    found = true;
+                }
+            }
+        }
+        return found;
     }
 
     private Operation operation() {
