@@ -27,6 +27,8 @@ final class Scheduler implements Executor, Clock {
     /** By the JVM's clock: more than any pause of a busy machine. */
     private static final long OUTSIDE_NANOS = 10_000_000_000L;
 
+    private static final int SHUTDOWN_STEPS = 100_000;
+
     private static final class Timer implements Comparable<Timer> {
         private final long at;
         private final long number;
@@ -70,6 +72,10 @@ final class Scheduler implements Executor, Clock {
             }
         });
         while (!ended.isDone()) {
+            step();
+        }
+        // The JDK keeps an unfinished virtual thread alive, and with it the whole world.
+        for (int i = 0; i < SHUTDOWN_STEPS && hasReadyThreads(); i++) {
             step();
         }
         if (ended.isCompletedExceptionally() && ended.exceptionNow() instanceof AssertionError failed) {
@@ -199,5 +205,11 @@ final class Scheduler implements Executor, Clock {
     /** How often a thread was given its turn. */
     long steps() {
         return steps;
+    }
+
+    private boolean hasReadyThreads() {
+        synchronized (ready) {
+            return !ready.isEmpty();
+        }
     }
 }
