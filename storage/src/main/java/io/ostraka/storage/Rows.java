@@ -242,4 +242,9 @@ public final class Rows implements AutoCloseable {
         closed = true;
         view.closed(this, walk);
     }
+
+    /** Whether many of these rows were deleted recently, so that reading beyond a range may be slow. */
+    public boolean hasTombstones() {
+        return emptyRanges != null && emptyRanges.hasTombstones(Keys.getInt(from, 0));
+    }
 }

@@ -26,9 +26,8 @@ import org.jspecify.annotations.NullMarked;
 /** Measures what access control and TLS cost a point read on a standalone server. It needs {@code openssl}. */
 @NullMarked
 public final class SecurityBench {
-    private static final int ROUNDS = 600;
+    private static final int ROUNDS = 300;
     private static final int READS = 100;
-    private static final int WARM_UP_READS = 120_000;
 
     private SecurityBench() {}
 
@@ -48,8 +47,7 @@ public final class SecurityBench {
                     "--tlsAllowConnectionsWithoutCertificates");
             String secured = start(processes, "secured", "--auth");
             try (MongoClient setup = MongoClients.create("mongodb://" + secured)) {
-                ProcessCluster.admin(
-                        setup, "{createUser: 'reader', pwd: 'reader', roles: [{role: 'readWrite', db: 'bench'}]}");
+                ProcessCluster.admin(setup, "{createUser: 'reader', pwd: 'reader', roles: ['readWriteAnyDatabase']}");
             }
             SSLContext trust = trusting(pem.resolveSibling("certificate.pem"));
             try (MongoClient plain = MongoClients.create("mongodb://" + open);
@@ -62,20 +60,22 @@ public final class SecurityBench {
                         .forEach(client -> client.getDatabase("bench")
                                 .getCollection("c")
                                 .insertOne(new Document("_id", 1).append("text", "x".repeat(1_000))));
-                List.of(encrypted, authorized, plain)
-                        .forEach(client -> time(client, installation.isPresent() ? WARM_UP_READS / 6 : WARM_UP_READS));
-                double[] access = new double[ROUNDS];
-                double[] tls = new double[ROUNDS];
-                for (int round = 0; round < ROUNDS; round++) {
-                    access[round] = time(authorized, READS);
-                    double baseline = time(plain, READS);
-                    access[round] /= baseline;
-                    tls[round] = time(encrypted, READS) / baseline;
-                }
-                print("access control", access);
-                print("TLS", tls);
+                int warmUp = installation.isPresent() ? ROUNDS / 2 : 2 * ROUNDS;
+                print("access control", compare(authorized, plain, warmUp));
+                print("TLS", compare(encrypted, plain, warmUp / 2));
             }
         }
+    }
+
+    /** Gives both sides the same warm-up, and lets them take turns at going first. */
+    private static double[] compare(MongoClient with, MongoClient without, int warmUp) {
+        double[] ratios = new double[ROUNDS];
+        for (int round = -warmUp; round < ROUNDS; round++) {
+            ratios[Math.max(0, round)] = round % 2 == 0
+                    ? time(with, READS) / time(without, READS)
+                    : 1 / (time(without, READS) / time(with, READS));
+        }
+        return ratios;
     }
 
     private static void print(String feature, double[] ratios) {

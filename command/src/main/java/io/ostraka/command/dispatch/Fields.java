@@ -13,7 +13,6 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.User;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -160,7 +159,12 @@ public final class Fields {
 
     /** Whether the request has a field that only routers and members send. */
     public boolean hasInternalField() {
-        return !Collections.disjoint(INTERNAL, names);
+        for (String name : names) {
+            if (INTERNAL.contains(name)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the fields of a rewritten request. */

@@ -173,6 +173,17 @@ public final class BsonCheck {
 
     /** Bytes of a value that was checked before. */
     static int valueSize(byte[] bytes, byte type, int at) {
+        // The most common types, in a method small enough to be inlined.
+        if (type == 0x10) {
+            return 4;
+        }
+        if (type >= 0x02 && type <= 0x04) {
+            return Bytes.getInt(bytes, at) + (type == 0x02 ? 4 : 0);
+        }
+        return type == 0x01 || type == 0x09 || type == 0x12 ? 8 : anyValueSize(bytes, type, at);
+    }
+
+    private static int anyValueSize(byte[] bytes, byte type, int at) {
         int fixed = fixedSize(type);
         if (fixed >= 0) {
             return fixed;

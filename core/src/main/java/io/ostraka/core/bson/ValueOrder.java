@@ -7,6 +7,8 @@ import java.util.Iterator;
 import java.util.Map;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
 import org.bson.BsonRegularExpression;
 import org.bson.BsonType;
 import org.bson.BsonValue;
@@ -61,6 +63,16 @@ public final class ValueOrder implements Comparator<BsonValue> {
 
     @Override
     public int compare(BsonValue one, BsonValue other) {
+        if (one instanceof BsonInt32 left && other instanceof BsonInt32 right) {
+            return Integer.compare(left.getValue(), right.getValue());
+        }
+        if (one instanceof BsonInt64 left && other instanceof BsonInt64 right) {
+            return Long.compare(left.getValue(), right.getValue());
+        }
+        return compareAnyTypes(one, other);
+    }
+
+    private int compareAnyTypes(BsonValue one, BsonValue other) {
         int byType = Integer.compare(canonicalType(one.getBsonType()), canonicalType(other.getBsonType()));
         if (byType != 0) {
             return byType;

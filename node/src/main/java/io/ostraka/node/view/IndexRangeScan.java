@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Scans ranges of an index with one pooled iterator. Not thread-safe. */
 @NullMarked
 final class IndexRangeScan implements Source.Walk<Source.Entry> {
+    private static final int FEW_RANGES = 8;
     private static final byte[] NOT_READ = new byte[0];
     private final IndexStore store;
     private final Rows rows;
@@ -21,6 +22,11 @@ final class IndexRangeScan implements Source.Walk<Source.Entry> {
     private final boolean backwards;
     private final boolean keys;
     private byte[] end = NOT_READ;
+    /** The end of the last range, if the iterator runs on from one range to the next. */
+    private final byte @Nullable [] commonEnd;
+
+    private boolean started;
+    private boolean onRow;
     private boolean inRange;
     private boolean closed;
 
@@ -31,6 +37,9 @@ final class IndexRangeScan implements Source.Walk<Source.Entry> {
         this.ranges = ranges.iterator();
         this.backwards = backwards;
         this.keys = keys;
+        commonEnd = !backwards && ranges.size() > FEW_RANGES && !rows.hasTombstones()
+                ? store.from(ranges.getLast().high())
+                : null;
     }
 
     @Override
@@ -41,7 +50,7 @@ final class IndexRangeScan implements Source.Walk<Source.Entry> {
             byte[] low = store.from(range.low());
             byte[] high = store.from(range.high());
             end = backwards ? low : high;
-            key = keyInRange(rows.seekRange(low, high, backwards));
+            key = keyInRange(enter(low, high));
         }
         if (key == null) {
             close();
@@ -52,7 +61,20 @@ final class IndexRangeScan implements Source.Walk<Source.Entry> {
                 keys ? IndexStore.keyString(key) : NOT_READ, keys ? rows.value() : NOT_READ, IndexStore.recordId(key));
     }
 
+    /** Positions the iterator for a range. No seek is needed if the previous range ended in or beyond it. */
+    private boolean enter(byte[] low, byte[] high) {
+        if (commonEnd == null) {
+            return rows.seekRange(low, high, backwards);
+        }
+        if (!started) {
+            started = true;
+            return rows.seekRange(low, commonEnd, false);
+        }
+        return onRow && (Arrays.compareUnsigned(rows.key(), low) >= 0 || rows.seek(low));
+    }
+
     private byte @Nullable [] keyInRange(boolean found) {
+        onRow = found;
         byte[] key = found ? rows.key() : null;
         return key != null && (Arrays.compareUnsigned(key, end) >= 0) == backwards ? key : null;
     }

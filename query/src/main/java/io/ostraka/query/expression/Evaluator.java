@@ -27,6 +27,9 @@ public final class Evaluator {
     /** Functions whose operands after the first null are not evaluated. */
     private static final Set<String> STOP_AT_NULL = Set.of("$add", "$multiply", "$concat", "$concatArrays");
 
+    /** Decoding a field of a document up to this size needs no memory reservation. */
+    private static final int SMALL_DOCUMENT_BYTES = 4 << 10;
+
     private final EvaluationMemory memory;
 
     private Evaluator(EvaluationMemory memory) {
@@ -36,6 +39,9 @@ public final class Evaluator {
     public static BsonValue evaluate(Expression expression, Scope scope) {
         if (expression instanceof Expression.Literal(var constant)) {
             return constant;
+        }
+        if (expression instanceof Expression.Field(var path) && scope.root().size() <= SMALL_DOCUMENT_BYTES) {
+            return field(scope.root(), path, 0);
         }
         try (EvaluationMemory memory = new EvaluationMemory(scope.context())) {
             return new Evaluator(memory).value(expression, scope);

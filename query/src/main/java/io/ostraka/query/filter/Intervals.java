@@ -13,8 +13,10 @@ public record Intervals(List<Interval> list) {
     public static final Intervals ALL = new Intervals(List.of(Interval.ALL));
     public static final Intervals NONE = new Intervals(List.of());
 
-    private static final Comparator<Interval> BY_LOW =
-            Comparator.comparing(Interval::low, ValueOrder.ORDER).thenComparing(interval -> !interval.lowInclusive());
+    private static final Comparator<Interval> BY_LOW = (one, other) -> {
+        int order = ValueOrder.ORDER.compare(one.low(), other.low());
+        return order != 0 ? order : Boolean.compare(other.lowInclusive(), one.lowInclusive());
+    };
 
     public Intervals {
         list = List.copyOf(list);

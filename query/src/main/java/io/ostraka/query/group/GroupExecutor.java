@@ -28,6 +28,8 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
 import org.bson.BsonInvalidOperationException;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
@@ -80,8 +82,8 @@ public final class GroupExecutor implements BlockingStage {
     private long heapBytes;
     private long largestGroup;
     private long bytes;
-    /** The most recent group, because an index scan returns equal keys consecutively. */
-    private @Nullable Member latest;
+    /** Recent groups by the hash of a scalar ID, which saves encoding the key. */
+    private final @Nullable Member[] recent = new Member[256];
 
     public GroupExecutor(Stage.Group group, RunContext context) {
         this.group = group;
@@ -145,7 +147,7 @@ public final class GroupExecutor implements BlockingStage {
 
     private void release() {
         groups.clear();
-        latest = null;
+        Arrays.fill(recent, null);
         bytes = 0;
         heapBytes = 0;
         largestGroup = 0;
@@ -199,11 +201,16 @@ public final class GroupExecutor implements BlockingStage {
 
     private Member member(BsonValue id) {
         // BsonDocument.equals ignores field order, but group keys do not.
-        boolean again = latest != null && !id.isDocument() && !id.isArray() && latest.id.equals(id);
-        if (!again) {
-            latest = found(id);
+        if (id instanceof BsonDocument || id instanceof BsonArray) {
+            return found(id);
         }
-        return requireNonNull(latest);
+        int slot = (id.hashCode() * 0x9E3779B9) >>> 24;
+        Member member = recent[slot];
+        if (member == null || !member.id.equals(id)) {
+            member = found(id);
+            recent[slot] = member;
+        }
+        return member;
     }
 
     private Member found(BsonValue id) {

@@ -16,6 +16,9 @@ import org.bson.BsonValue;
  */
 public final class Total {
     private BigInteger whole = BigInteger.ZERO;
+    /** Integers that are not yet in {@code whole}. */
+    private long pending;
+
     private boolean anyLong;
     private double real;
     private double error;
@@ -27,10 +30,10 @@ public final class Total {
     /** Takes in one number. */
     public void add(BsonValue number) {
         switch (number.getBsonType()) {
-            case INT32 -> whole = whole.add(BigInteger.valueOf(number.asInt32().getValue()));
+            case INT32 -> addInteger(number.asInt32().getValue());
             case INT64 -> {
                 anyLong = true;
-                whole = whole.add(BigInteger.valueOf(number.asInt64().getValue()));
+                addInteger(number.asInt64().getValue());
             }
             case DOUBLE -> {
                 anyDouble = true;
@@ -47,6 +50,20 @@ public final class Total {
         }
     }
 
+    private void addInteger(long value) {
+        long sum = pending + value;
+        boolean overflows = ((pending ^ sum) & (value ^ sum)) < 0;
+        if (overflows) {
+            carry();
+        }
+        pending += value;
+    }
+
+    private void carry() {
+        whole = whole.add(BigInteger.valueOf(pending));
+        pending = 0;
+    }
+
     private void addDouble(double value) {
         double sum = real + value;
         if (!Double.isInfinite(sum) && !Double.isNaN(sum)) {
@@ -57,6 +74,7 @@ public final class Total {
 
     /** The sum so far; int32 zero of nothing. */
     public BsonValue value() {
+        carry();
         if (anyDecimal) {
             BsonValue sum = Double.isFinite(real) ? decimalSum() : Arithmetic.toDecimal(real);
             return special == null ? sum : Decimals.add(sum, special);
@@ -92,6 +110,7 @@ public final class Total {
 
     /** What it has gathered, for another one to combine. */
     public BsonDocument toBson() {
+        carry();
         return new BsonDocument("w", new BsonString(whole.toString()))
                 .append("l", BsonBoolean.valueOf(anyLong))
                 .append("r", new BsonDouble(real))

@@ -15,6 +15,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** An immutable set of actions on resources. */
 @NullMarked
@@ -24,6 +25,9 @@ public final class Privileges {
 
     /** One action on one resource. */
     public record Grant(String action, Resource resource) {}
+
+    /** Clients repeat their requests. A race only repeats a check. */
+    private @Nullable Grant lastAllowed;
 
     private final Set<Grant> grants;
     private final Map<String, List<Resource>> byAction = new HashMap<>();
@@ -48,7 +52,15 @@ public final class Privileges {
     }
 
     public boolean allows(String action, Resource target) {
-        return grantsExactly(action, target) || grantsExactly(ANY_ACTION, target);
+        Grant last = lastAllowed;
+        if (last != null && last.action().equals(action) && last.resource().equals(target)) {
+            return true;
+        }
+        boolean allowed = grantsExactly(action, target) || grantsExactly(ANY_ACTION, target);
+        if (allowed) {
+            lastAllowed = new Grant(action, target);
+        }
+        return allowed;
     }
 
     private boolean grantsExactly(String action, Resource target) {
