@@ -8,6 +8,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.wire.auth.ClusterKey;
+import io.ostraka.wire.client.ClientLimits;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.transport.Transport;
 import java.io.IOException;
@@ -90,7 +91,9 @@ class ClusterClientTest {
             for (int i = 0; i < answers.size(); i++) {
                 assertThat(answers.get(i).get()).isEqualTo(i);
             }
-            assertThat(echo.server.counters().current()).isLessThanOrEqualTo(4);
+            assertThat(echo.server.counters().current())
+                    .isLessThanOrEqualTo(
+                            ClientLimits.DEFAULT.connectionsPerPeer() + ClientLimits.DEFAULT.exclusivePerPeer());
         }
     }
 

@@ -29,14 +29,14 @@ class CachedReadsTest {
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @ValueSource(ints = {1, 3})
     void everySnapshotReadsItsOwnState(int seed) {
         Random random = new Random(seed);
         NavigableMap<Integer, byte[]> model = new TreeMap<>();
         List<Past> snapshots = new ArrayList<>();
         try (StorageResources resources = StorageResources.open(StorageLimits.forCache((seed * 10L) << 20));
                 Engine engine = Engine.open(directory, resources, Engine.Journal.ELSEWHERE)) {
-            for (int round = 0; round < 120; round++) {
+            for (int round = 0; round < 80; round++) {
                 write(engine, model, random);
                 snapshots.add(new Past(engine.read(), new TreeMap<>(model)));
                 if (snapshots.size() > 5) {

@@ -185,6 +185,9 @@ class DamagedDirectoryTest {
                 MongoClient client = MongoClients.create("mongodb://" + member.address() + "/?directConnection=true")) {
             if (raft) {
                 initiate(client, member.address());
+                // A single member starts a Raft log only when it has to.
+                new Admin(client).run("{replSetStepDown: 1, secondaryCatchUpPeriodSecs: 0, force: true}");
+                Awaiting.await(member.member()::isLeader);
             }
             insert(client);
             member.member().engine().keepFiles(true);

@@ -7,6 +7,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.TestSize;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,10 +16,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** {@code kill -9} of a member that makes a set, as soon as one of the set's files is there. */
 class KilledWhileMadeTest {
@@ -26,12 +28,13 @@ class KilledWhileMadeTest {
     Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"votes", "raft-meta", "log_inprogress"})
+    @MethodSource("files")
     void aMemberIsInitiatedAgain(String file) {
         initiatedAgain(file, MemberProcesses::initiate);
     }
 
     /** By a name it did not have the first time. */
+    @Tag("long")
     @Test
     void aMemberIsInitiatedAgainByAnotherName() {
         initiatedAgain("votes", members -> members.initiate(localhost(members.host(0)), members.host(1)));
@@ -58,7 +61,7 @@ class KilledWhileMadeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"votes", "raft-meta", "log_inprogress"})
+    @MethodSource("files")
     void aSetOfOneKeepsItsDataAndItsPlace(String file) {
         Path data = folder.resolve("member0");
         try (ChildProcess alone = ChildProcess.start(
@@ -147,5 +150,9 @@ class KilledWhileMadeTest {
         } catch (IOException | UncheckedIOException changing) {
             return false; // files come and go
         }
+    }
+
+    static Stream<String> files() {
+        return Stream.of("raft-meta", "votes", "log_inprogress").limit(TestSize.of(1, 3));
     }
 }

@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
+import org.bson.BsonTimestamp;
 
 /** One attempt of a transaction, sent as a driver sends it. */
 final class SimulatedTransaction {
@@ -17,6 +18,7 @@ final class SimulatedTransaction {
     private final Client fallback;
     private final BsonDocument session;
     private final long number;
+    private final BsonDocument readConcern = new BsonDocument();
     private BsonDocument recoveryToken;
 
     SimulatedTransaction(Client client, Client fallback, BsonDocument session, long number) {
@@ -26,10 +28,16 @@ final class SimulatedTransaction {
         this.number = number;
     }
 
+    /** Makes the snapshot include a write of another session. */
+    SimulatedTransaction after(BsonTimestamp time) {
+        readConcern.put("afterClusterTime", time);
+        return this;
+    }
+
     BsonDocument statement(String json) {
         BsonDocument command = command(json);
         if (recoveryToken == null) {
-            command.append("startTransaction", BsonBoolean.TRUE);
+            command.append("startTransaction", BsonBoolean.TRUE).append("readConcern", readConcern);
         }
         BsonDocument reply = client.once(World.DATABASE, command);
         assertThat(reply).doesNotContainKey("writeErrors");

@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 
 /**
@@ -32,6 +33,7 @@ final class TransactionScenario {
     private final String namespace;
     private final List<ListHistory.Txn> history = new ArrayList<>();
     private final int[] balances = new int[ACCOUNTS];
+    private BsonTimestamp accountsCreated;
     private int appended;
     private int commits;
 
@@ -53,7 +55,7 @@ final class TransactionScenario {
                             "{moveRange: '%s', min: {k: %d}, max: {k: %d}, toShard: 'shard%d'}",
                             namespace, 3 * shard, 3 * shard + 3, shard));
         }
-        insert(client, 0, ACCOUNTS);
+        accountsCreated = insert(client, 0, ACCOUNTS);
         world.failures().begin();
         World.together(List.of(
                 this::transact,
@@ -115,7 +117,7 @@ final class TransactionScenario {
             int to = random.nextInt(ACCOUNTS);
             int amount = random.nextInt(5);
             List<Op> operations = new ArrayList<>();
-            boolean committed = client.begin(fallback).run(transaction -> {
+            boolean committed = client.begin(fallback).after(accountsCreated).run(transaction -> {
                 if (amount > 0) {
                     deposit(transaction, from, -amount, operations);
                     deposit(transaction, to, amount, operations);
@@ -147,7 +149,7 @@ final class TransactionScenario {
     private void deposit(SimulatedTransaction transaction, int id, int amount, List<Op> operations) {
         String filter = id % 2 == 0 ? format("{_id: %d, k: %d}", id, id) : format("{_id: %d}", id);
         List<BsonDocument> found = find(transaction, filter);
-        assertThat(found).as(ANOMALY).hasSize(1);
+        assertThat(found).as("%s: %s", ANOMALY, filter).hasSize(1);
         operations.add(read(found.getFirst()));
         operations.add(new Op.Append(id, ++appended));
         var _ = transaction.statement(format(
@@ -210,8 +212,8 @@ final class TransactionScenario {
         }
     }
 
-    private void insert(Client client, int first, int count) {
-        write(
+    private BsonTimestamp insert(Client client, int first, int count) {
+        return write(
                 client,
                 count,
                 format(
@@ -224,11 +226,13 @@ final class TransactionScenario {
                                 .toList()));
     }
 
-    private static void write(Client client, int expected, String command) {
-        assertThat(client.write(World.DATABASE, BsonDocument.parse(command)))
+    private static BsonTimestamp write(Client client, int expected, String command) {
+        BsonDocument reply = client.write(World.DATABASE, BsonDocument.parse(command));
+        assertThat(reply)
                 .as("%s: %s", ANOMALY, command)
                 .doesNotContainKey("writeErrors")
                 .containsEntry("n", new BsonInt32(expected));
+        return reply.getTimestamp("operationTime");
     }
 
     private void check(Client client) {

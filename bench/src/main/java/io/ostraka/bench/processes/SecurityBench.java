@@ -46,14 +46,19 @@ public final class SecurityBench {
                     pem.toString(),
                     "--tlsAllowConnectionsWithoutCertificates");
             String secured = start(processes, "secured", "--auth");
-            try (MongoClient setup = MongoClients.create("mongodb://" + secured)) {
-                ProcessCluster.admin(setup, "{createUser: 'reader', pwd: 'reader', roles: ['readWriteAnyDatabase']}");
+            for (String server : List.of(open, secured)) {
+                try (MongoClient setup = MongoClients.create("mongodb://" + server)) {
+                    ProcessCluster.admin(
+                            setup, "{createUser: 'reader', pwd: 'reader', roles: ['readWriteAnyDatabase']}");
+                }
             }
+            // All clients log in, so that the driver does the same work and only the server's checks differ.
+
             SSLContext trust = trusting(pem.resolveSibling("certificate.pem"));
-            try (MongoClient plain = MongoClients.create("mongodb://" + open);
+            try (MongoClient plain = MongoClients.create("mongodb://reader:reader@" + open);
                     MongoClient authorized = MongoClients.create("mongodb://reader:reader@" + secured);
                     MongoClient encrypted = MongoClients.create(MongoClientSettings.builder()
-                            .applyConnectionString(new ConnectionString("mongodb://" + open))
+                            .applyConnectionString(new ConnectionString("mongodb://reader:reader@" + open))
                             .applyToSslSettings(tls -> tls.enabled(true).context(trust))
                             .build())) {
                 List.of(plain, authorized)

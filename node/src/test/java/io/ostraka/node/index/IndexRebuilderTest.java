@@ -12,7 +12,10 @@ import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.storage.IndexStore;
+import io.ostraka.storage.Rows;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,6 +71,41 @@ class IndexRebuilderTest {
                         .run();
                 assertThat(validation.errors()).isEmpty();
                 assertThat(validation.keysPerIndex()).isEqualTo(Map.of("_id_", 2L, "unique", 2L, "text", 3L));
+            }
+        }
+    }
+
+    @Test
+    void anInterruptedBuildResumesAtItsRecordedPosition(@TempDir Path directory) {
+        try (TestMember test = new TestMember(directory)) {
+            test.insert(USERS, "{a: 1}", "{a: 2}", "{a: 3}");
+            test.member().collections().change(USERS, test.operation(), (term, existing, changes) -> {
+                IndexEntry index = new IndexEntry(
+                        term.nextIdent(),
+                        IndexDefinition.parse(TestMember.document("{key: {a: 1}, name: 'a'}")),
+                        IndexEntry.State.BUILDING,
+                        0);
+                changes.catalog(
+                        new CatalogChange.PutIndex(existing.orElseThrow().ident(), index));
+                // The first record's entry is left out, which shows whether the build scans it again.
+                changes.catalog(new CatalogChange.AddMultikey(existing.get().ident(), index.ident(), 0, 1));
+                return true;
+            });
+            test.reopen();
+            Views views = test.member().views();
+            for (long seen = views.progress().catalogChanges();
+                    CollectionSource.indexes(views.catalog().get(USERS)).size() < 2;
+                    seen = views.progress().catalogChanges()) {
+                test.operation().await(views.progress().catalogChangeAfter(seen));
+            }
+            try (View view = views.open();
+                    Rows rows =
+                            view.entries(view.catalog().get(USERS).index("a").orElseThrow())) {
+                List<Long> records = new ArrayList<>();
+                for (boolean on = rows.first(); on; on = rows.next()) {
+                    records.add(IndexStore.recordId(rows.key()).number());
+                }
+                assertThat(records).containsExactly(2L, 3L);
             }
         }
     }
