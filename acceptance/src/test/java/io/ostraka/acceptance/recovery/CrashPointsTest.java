@@ -123,7 +123,7 @@ class CrashPointsTest {
             }
             case INDEX_BUILD -> {
                 initiate(client, victim.address(), first);
-                insert(client, 6, 600_000);
+                insert(client, 18, 600_000);
                 yield () -> data(client).createIndex(new Document("n", 1));
             }
             case GROWTH -> {

@@ -34,7 +34,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class IndexBuild {
     private static final int BATCH_DOCUMENTS = 10_000;
-    private static final long BATCH_SCAN_BYTES = 32 << 20;
+    private static final long BATCH_SCAN_BYTES = 8 << 20;
     private static final int ENTRY_OVERHEAD_BYTES = 24;
 
     private record Keyed(RecordId id, DocumentKeys keys) {}
