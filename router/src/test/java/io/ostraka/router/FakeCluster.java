@@ -170,7 +170,7 @@ final class FakeCluster implements AutoCloseable {
     }
 
     /** Moves a range of keys with its documents; the router is not told. */
-    void move(int from, int to, String shard) {
+    synchronized void move(int from, int to, String shard) {
         int major = table.highest().major() + 1;
         Chunk moved = chunk(bound(from), bound(to), shard, major, 0);
         ShardId donor = table.ownerOf(bound(from));
@@ -192,7 +192,7 @@ final class FakeCluster implements AutoCloseable {
     }
 
     /** Gives the collection another key, a third of it to each shard as before; the router is not told. */
-    void reshard(String pattern) {
+    synchronized void reshard(String pattern) {
         formerly.add(new BsonBinary(table.head().uuid()));
         Generation next =
                 new Generation(new ObjectId("0123456789abcdef01234568"), new BsonTimestamp(8, formerly.size()));

@@ -226,10 +226,13 @@ final class FakeShard {
 
     private RawDocument update(UpdateRequest request, Operation operation) {
         beforeUpdate.getAndSet(() -> {}).run();
-        check(request.collection(), operation);
-        RawDocument reply = update(request);
-        updated.release();
-        return reply;
+        // Like a critical section: placement cannot change between the version check and the write.
+        synchronized (cluster) {
+            check(request.collection(), operation);
+            RawDocument reply = update(request);
+            updated.release();
+            return reply;
+        }
     }
 
     private synchronized RawDocument update(UpdateRequest request) {
