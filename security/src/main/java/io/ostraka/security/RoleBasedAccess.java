@@ -112,7 +112,9 @@ public final class RoleBasedAccess implements AccessControl {
                     : reply;
         }
         Login login = Login.of(sender);
-        RawDocument body = enforced ? authorize(command, fields, sender, login) : fields.body();
+        RawDocument body = enforced && !login.isApproved(command, fields)
+                ? authorize(command, fields, sender, login)
+                : fields.body();
         Client client = enforced ? sender.as(login.user()) : sender;
         if (!audit.covers(command, fields.database())) {
             return execute(name, body, client, next);
@@ -153,8 +155,12 @@ public final class RoleBasedAccess implements AccessControl {
             if (!hadUsers) {
                 hadUsers = true;
             }
-            return authorizer.authorize(
+            RawDocument body = authorizer.authorize(
                     command, fields, new Caller(login.user(), account.get(), command.name(), fields.database()));
+            if (authorizer.dependsOnlyOnCollection(command)) {
+                login.approve(account.get(), command, fields);
+            }
+            return body;
         } catch (BsonInvalidOperationException wrong) {
             throw ErrorCode.TYPE_MISMATCH.because(
                     "A value in the command '%s' is missing or has the wrong type: %s",

@@ -188,6 +188,21 @@ class AccessControlTest {
     }
 
     @Test
+    void anApprovalCoversOnlyTheSameRequest() {
+        MongoClient client = narrow("repeating");
+        for (String other : List.of(
+                "{find: 'secret'}",
+                "{find: 'open', $db: 'other'}",
+                "{drop: 'open'}",
+                "{find: 'open', $userRoles: []}")) {
+            assertThat(code(client, "{find: 'open'}")).isZero();
+            assertThat(code(client, other)).as(other).isEqualTo(13);
+        }
+        run(root, "{updateUser: 'repeating', roles: [], $db: 'admin'}");
+        assertThat(code(client, "{find: 'open'}")).isEqualTo(13);
+    }
+
+    @Test
     void aRevocationReachesOpenConnectionsAndCursors() {
         MongoClient here = narrow("revoked");
         MongoClient elsewhere = cluster.client(cluster.otherRouter, "revoked");

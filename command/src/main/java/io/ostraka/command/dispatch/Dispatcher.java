@@ -228,7 +228,7 @@ public final class Dispatcher {
             throw OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
                     "Cannot run '%s' in a multi-document transaction.", command.name());
         }
-        Operation.Options options = generic.options().ownedBy(client.user());
+        Operation.Options options = generic.options().ownedBy(client);
         options.lsid().ifPresent(sessions::used);
         long started = clock.nanos();
         Operation operation = new Operation(

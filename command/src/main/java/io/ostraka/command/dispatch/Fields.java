@@ -21,6 +21,7 @@ import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.BsonType;
 import org.bson.BsonValue;
@@ -68,6 +69,10 @@ public final class Fields {
     private static final Set<String> INTERNAL =
             Set.of("shardVersion", "databaseVersion", "$transaction", "$snapshot", "$attempt", User.ROLES_FIELD);
 
+    /** One bit for each length of an internal name, which saves hashing most other names. */
+    private static final long INTERNAL_LENGTHS =
+            INTERNAL.stream().mapToLong(name -> 1L << name.length()).reduce(0, (a, b) -> a | b);
+
     private final String command;
     private final String database;
     private final RawDocument body;
@@ -83,6 +88,8 @@ public final class Fields {
     private final BitSet taken = new BitSet();
     private final Set<String> takenSequences = new HashSet<>(0);
     private boolean lenient;
+    private boolean internal;
+    private String collection;
 
     public Fields(String command, String database, RawDocument body, Map<String, List<RawDocument>> sequences) {
         this(command, database, body, sequences, true);
@@ -105,7 +112,9 @@ public final class Fields {
                         "BSON field '%s.%s' is an unknown field: a command can have at most %d fields",
                         command, cursor.name(), MAX);
             }
-            names.add(cursor.name());
+            String name = cursor.name();
+            internal |= (INTERNAL_LENGTHS & 1L << name.length()) != 0 && INTERNAL.contains(name);
+            names.add(name);
             elements.add(cursor.copy());
         }
         taken.set(0, hasOwn);
@@ -123,10 +132,14 @@ public final class Fields {
 
     /** Returns the validated collection name in the command's first field. */
     public String collection() {
-        if (!own().isString()) {
-            throw INVALID_NAMESPACE.because("collection name has invalid type %s", TypeNames.of(own().getBsonType()));
+        if (collection == null) {
+            if (!(own() instanceof BsonString name)) {
+                throw INVALID_NAMESPACE.because(
+                        "collection name has invalid type %s", TypeNames.of(own().getBsonType()));
+            }
+            collection = checkedCollection(name.getValue());
         }
-        return checkedCollection(own().asString().getValue());
+        return collection;
     }
 
     /** Validates a collection name within this command's database. */
@@ -159,12 +172,7 @@ public final class Fields {
 
     /** Whether the request has a field that only routers and members send. */
     public boolean hasInternalField() {
-        for (String name : names) {
-            if (INTERNAL.contains(name)) {
-                return true;
-            }
-        }
-        return false;
+        return internal;
     }
 
     /** Returns the fields of a rewritten request. */

@@ -1,5 +1,6 @@
 package io.ostraka.core.bson;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.bson.BsonBinary;
@@ -204,6 +205,15 @@ public final class RawBuilder {
         bytes[length + 4] = value.getType();
         System.arraycopy(data, 0, bytes, length + 5, data.length);
         length += data.length + 5;
+    }
+
+    /** Appends a binary field and returns its content, which the caller fills before it appends anything else. */
+    public ByteBuffer reserveBinary(String name, int size) {
+        header((byte) 0x05, name);
+        reserve(size + 5);
+        Bytes.putInt(bytes, length, size);
+        length += size + 5;
+        return ByteBuffer.wrap(bytes, length - size, size).slice();
     }
 
     /** Opens a document; what follows goes into it until {@link #close}. */

@@ -135,8 +135,13 @@ public final class RawDocument {
     @Override
     public int hashCode() {
         int hash = 1;
-        for (int i = offset, end = offset + size(); i < end; i++) {
-            hash = 31 * hash + bytes[i];
+        int end = offset + size();
+        int at = offset;
+        for (; at + Long.BYTES <= end; at += Long.BYTES) {
+            hash = Long.hashCode((hash + Bytes.getLong(bytes, at)) * 0x9E3779B97F4A7C15L);
+        }
+        for (; at < end; at++) {
+            hash = 31 * hash + bytes[at];
         }
         return hash;
     }

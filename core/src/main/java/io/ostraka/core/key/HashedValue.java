@@ -19,6 +19,9 @@ import org.bson.types.Decimal128;
  * <p>MD5 over a seed and the value's canonical form; numbers are cut to whole ones first, so 1, 1.0 and 1.9 collide.
  */
 public final class HashedValue {
+    /** Cloning is cheaper than a provider lookup. */
+    private static final MessageDigest UNUSED_DIGEST = lookUpMd5();
+
     /** What a missing field hashes to: the same as null. */
     public static final long MISSING = of(BsonNull.VALUE);
 
@@ -41,6 +44,14 @@ public final class HashedValue {
     }
 
     private static MessageDigest md5() {
+        try {
+            return (MessageDigest) UNUSED_DIGEST.clone();
+        } catch (CloneNotSupportedException e) {
+            return lookUpMd5();
+        }
+    }
+
+    private static MessageDigest lookUpMd5() {
         try {
             return MessageDigest.getInstance("MD5");
         } catch (NoSuchAlgorithmException e) {

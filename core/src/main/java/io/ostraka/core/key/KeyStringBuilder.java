@@ -7,6 +7,8 @@ import io.ostraka.core.bson.ValueOrder;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Arrays;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
 import org.bson.BsonValue;
 import org.bson.types.Decimal128;
 
@@ -28,7 +30,12 @@ public final class KeyStringBuilder {
     }
 
     public KeyStringBuilder add(BsonValue value, boolean descending) {
-        return add(RawCursor.of(value), descending);
+        if (value instanceof BsonInt32 number) {
+            return addWhole(number.getValue(), KeyCode.INT32, descending);
+        }
+        return value instanceof BsonInt64 number
+                ? addLong(number.getValue(), descending)
+                : add(RawCursor.of(value), descending);
     }
 
     /** Adds what a missing field is indexed as. */
@@ -45,9 +52,13 @@ public final class KeyStringBuilder {
 
     /** Adds a 64-bit number, as of a hashed field. */
     public KeyStringBuilder addLong(long value, boolean descending) {
+        return addWhole(value, KeyCode.INT64, descending);
+    }
+
+    private KeyStringBuilder addWhole(long value, int type, boolean descending) {
         invert = (byte) (descending ? 0xFF : 0);
         whole(value);
-        type(KeyCode.INT64);
+        type(type);
         invert = 0;
         return this;
     }
@@ -71,6 +82,9 @@ public final class KeyStringBuilder {
     /** A builder with the same values that goes on by itself. */
     public KeyStringBuilder copy() {
         KeyStringBuilder copy = new KeyStringBuilder();
+        if (length == 0) {
+            return copy;
+        }
         copy.bytes = bytes.clone();
         copy.length = length;
         copy.types = types.clone();

@@ -2,6 +2,7 @@ package io.ostraka.core.key;
 
 import static io.ostraka.core.check.Check.that;
 
+import io.ostraka.core.bson.Bytes;
 import java.util.Arrays;
 
 /**
@@ -23,9 +24,7 @@ public final class RecordId implements Comparable<RecordId> {
     public static RecordId of(long number) {
         that(number > 0, "a record's number is positive");
         byte[] bytes = new byte[NUMBER_SIZE];
-        for (int i = 0; i < NUMBER_SIZE; i++) {
-            bytes[i] = (byte) (number >>> (56 - 8 * i));
-        }
+        Bytes.putLong(bytes, 0, Long.reverseBytes(number));
         return new RecordId(bytes);
     }
 
@@ -43,11 +42,7 @@ public final class RecordId implements Comparable<RecordId> {
     /** The number of a numbered id. */
     public long number() {
         that(bytes.length == NUMBER_SIZE, "this record id is a number");
-        long number = 0;
-        for (byte b : bytes) {
-            number = number << 8 | b & 0xFF;
-        }
-        return number;
+        return Long.reverseBytes(Bytes.getLong(bytes, 0));
     }
 
     /** The bytes, which sort as the ids do. Not to be written to. */

@@ -1,20 +1,28 @@
 package io.ostraka.core.operation;
 
+import io.ostraka.core.bson.RawDocument;
 import java.net.InetAddress;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The state of one client connection, shared by all its requests. Thread-safe. */
 @NullMarked
 public final class Connection {
+    private static final int MAX_CACHED_LSID_BYTES = 128;
+
+    private record Binding(User user, RawDocument sent, Optional<RawDocument> bound) {}
+
     private final Optional<InetAddress> remoteAddress;
     private final Optional<InetAddress> localAddress;
     private final Map<Class<?>, Object> attachments = new ConcurrentHashMap<>(2);
     private volatile Optional<String> certificateSubject = Optional.empty();
     private volatile boolean authenticated;
+    /** A race only repeats a binding. */
+    private @Nullable Binding lastSession;
 
     /** Creates the state of a connection that has no socket. */
     public Connection() {
@@ -58,5 +66,19 @@ public final class Connection {
     public <T> T attachment(Class<T> type, Supplier<T> create) {
         Object existing = attachments.get(type);
         return type.cast(existing != null ? existing : attachments.computeIfAbsent(type, _ -> create.get()));
+    }
+
+    /** Binds a session ID to a user. Drivers tend to repeat the last one. */
+    @SuppressWarnings("ReferenceEquality") // Each login has its own User.
+    Optional<RawDocument> session(User user, RawDocument lsid) {
+        Binding last = lastSession;
+        if (last != null && last.user() == user && last.sent().equals(lsid)) {
+            return last.bound();
+        }
+        Optional<RawDocument> bound = Optional.of(user.session(lsid));
+        if (lsid.size() <= MAX_CACHED_LSID_BYTES) {
+            lastSession = new Binding(user, lsid.compact(), bound);
+        }
+        return bound;
     }
 }

@@ -138,12 +138,12 @@ public final class Operation {
         }
 
         /** Returns options whose session belongs to a user. */
-        public Options ownedBy(User user) {
-            return user.digest().isEmpty()
+        public Options ownedBy(Client client) {
+            return client.user().digest().isEmpty() || lsid.isEmpty()
                     ? this
                     : new Options(
                             database,
-                            lsid.map(user::session),
+                            client.connection().session(client.user(), lsid.get()),
                             txnNumber,
                             transaction,
                             stmtIds,

@@ -30,7 +30,7 @@ final class TimeSlice {
             return;
         }
         long used = clock.nanos() - since;
-        left = used > 2 * NANOS ? 1 : STEPS;
+        left = !Thread.currentThread().isVirtual() ? STEPS * STEPS : used > 2 * NANOS ? 1 : STEPS;
         if (used > NANOS) {
             if (!Thread.currentThread().isVirtual()) {
                 since = clock.nanos(); // The operating system preempts platform threads.

@@ -43,6 +43,7 @@ public final class ShardKey {
 
     private final BsonDocument pattern;
     private final BsonDocument defaults;
+    private final List<String> names;
     private final List<Field> fields;
     private final byte[] lowest;
     private final HashVersion hashVersion;
@@ -52,6 +53,7 @@ public final class ShardKey {
         this.pattern = pattern;
         this.defaults = defaults;
         this.fields = List.copyOf(fields);
+        this.names = fields.stream().map(Field::name).toList();
         this.lowest = encode(same(new BsonMinKey())).before();
     }
 
@@ -213,7 +215,7 @@ public final class ShardKey {
 
     /** The fields' names in order. */
     public List<String> fields() {
-        return fields.stream().map(Field::name).toList();
+        return names;
     }
 
     public int size() {
@@ -455,6 +457,9 @@ public final class ShardKey {
 
     @Override
     public boolean equals(Object other) {
+        if (other == this) {
+            return true;
+        }
         return other instanceof ShardKey that
                 && fields().equals(that.fields())
                 && defaults.equals(that.defaults)

@@ -112,6 +112,13 @@ public final class Authorizer {
         return listing == null ? fields.body() : listing.apply(caller, fields);
     }
 
+    /** Whether the privilege that a command needs follows from its collection alone. */
+    public boolean dependsOnlyOnCollection(Command<?> command) {
+        return command.needs().scope() == CommandRequirements.Scope.COLLECTION
+                && !rules.containsKey(command.name())
+                && !listings.containsKey(command.name());
+    }
+
     private static void checkDeclared(CommandRequirements needs, Fields fields, Caller caller) {
         switch (needs.scope()) {
             case NONE, AUTHENTICATED -> {}

@@ -15,7 +15,6 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /** An immutable set of actions on resources. */
 @NullMarked
@@ -25,9 +24,6 @@ public final class Privileges {
 
     /** One action on one resource. */
     public record Grant(String action, Resource resource) {}
-
-    /** Clients repeat their requests. A race only repeats a check. */
-    private @Nullable Grant lastAllowed;
 
     private final Set<Grant> grants;
     private final Map<String, List<Resource>> byAction = new HashMap<>();
@@ -52,15 +48,7 @@ public final class Privileges {
     }
 
     public boolean allows(String action, Resource target) {
-        Grant last = lastAllowed;
-        if (last != null && last.action().equals(action) && last.resource().equals(target)) {
-            return true;
-        }
-        boolean allowed = grantsExactly(action, target) || grantsExactly(ANY_ACTION, target);
-        if (allowed) {
-            lastAllowed = new Grant(action, target);
-        }
-        return allowed;
+        return grantsExactly(action, target) || grantsExactly(ANY_ACTION, target);
     }
 
     private boolean grantsExactly(String action, Resource target) {
