@@ -1,6 +1,5 @@
 package io.ostraka.storage;
 
-import io.ostraka.core.check.Check;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -72,7 +71,12 @@ public final class Batch implements AutoCloseable {
 
     /** Hands all writes to RocksDB in one native call. Index keys are sorted, because a memtable inserts neighbors faster. */
     WriteBatch encode(ToIntFunction<Family> familyIds) {
-        ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(bytes))
+        long size = bytes;
+        for (Family family : writes.keySet()) {
+            size += (varintBytes(familyIds.applyAsInt(family)) - 1L)
+                    * writes(family).size();
+        }
+        ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(size))
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .putLong(0)
                 .putInt(count);
@@ -81,9 +85,9 @@ public final class Batch implements AutoCloseable {
                 own.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));
             }
             int id = familyIds.applyAsInt(family);
-            Check.that(id > 0 && id < 0x80, "a column family ID takes one byte");
+
             for (Write write : own) {
-                out.put(write.kind().tag).put((byte) id);
+                putVarint(out.put(write.kind().tag), id);
                 putSlice(out, write.key(), 0, write.key().length);
                 if (write.kind() != Kind.DELETE) {
                     putSlice(out, write.value(), write.offset(), write.size());
@@ -94,15 +98,24 @@ public final class Batch implements AutoCloseable {
     }
 
     private static void putSlice(ByteBuffer out, byte[] source, int offset, int size) {
-        int rest = size;
+        putVarint(out, size);
+        out.put(source, offset, size);
+    }
+
+    private static void putVarint(ByteBuffer out, int value) {
+        int rest = value;
         for (; rest >= 0x80; rest >>>= 7) {
             out.put((byte) (rest | 0x80));
         }
-        out.put((byte) rest).put(source, offset, size);
+        out.put((byte) rest);
     }
 
     private static long sliceBytes(int size) {
-        return (long) size + Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(size | 1), 7);
+        return (long) size + varintBytes(size);
+    }
+
+    private static int varintBytes(int value) {
+        return Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(value | 1), 7);
     }
 
     public long sizeBytes() {

@@ -288,6 +288,22 @@ public final class Engine implements AutoCloseable {
         return views.stream().mapToInt(ReadView::releaseIdleIterators).sum();
     }
 
+    /** Adapts index compaction to the recent workload. Called about once a second. */
+    public void tuneCompaction() {
+        if (!use.readLock().tryLock()) {
+            return;
+        }
+        try {
+            if (!closed && failure == null) {
+                opened.indexCompaction().check(opened);
+            }
+        } catch (RocksDBException e) {
+            LOG.debug("Cannot adapt index compaction", e);
+        } finally {
+            use.readLock().unlock();
+        }
+    }
+
     /** Returns the error after which this store accepts no more writes. */
     public Optional<Throwable> failure() {
         return Optional.ofNullable(failure);

@@ -100,6 +100,12 @@ public final class ReadView implements AutoCloseable {
         return handles.emptyRanges().get(family);
     }
 
+    void countSeek(Family family) {
+        if (family == Family.INDEX) {
+            handles.indexCompaction().sought();
+        }
+    }
+
     boolean hasOverlay() {
         return overlay != null;
     }

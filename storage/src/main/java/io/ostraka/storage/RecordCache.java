@@ -76,6 +76,7 @@ final class RecordCache {
             if (write.kind() == Batch.Kind.DELETE_RANGE) {
                 long first = identOf(write.key());
                 long last = identOf(write.value()) - (write.value().length == Integer.BYTES ? 1 : 0);
+                Arrays.stream(rings).forEach(ring -> ring.drop(store | first));
                 // One later, so that it also covers the earlier writes of this batch.
                 LongStream.rangeClosed(first, last)
                         .limit(STRIPES)

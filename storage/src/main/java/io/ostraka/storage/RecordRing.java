@@ -4,6 +4,10 @@ import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.Objects;
+import java.util.SequencedSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +19,13 @@ final class RecordRing implements AutoCloseable {
 
     static final int MAX_VALUE_BYTES = 32 << 10;
 
-    // An entry is its collection (8 bytes), record number (8), first valid sequence number (8), size (4) and value.
+    // An entry is its collection (8 bytes), record number (8), first valid sequence number (8), size (4),
+    // allocated length (4) and value.
     private static final int NUMBER = 8;
     private static final int SEQUENCE = 16;
     private static final int SIZE = 24;
-    static final int HEADER = 28;
+    private static final int LENGTH = 28;
+    static final int HEADER = 32;
 
     private static final int CHUNK_BITS = 18;
     private static final int CHUNK_BYTES = 1 << CHUNK_BITS;
@@ -29,7 +35,17 @@ final class RecordRing implements AutoCloseable {
 
     private static final int TAG_MASK = (1 << TAG_BITS) - 1;
 
-    private final ByteBuffer[] chunks;
+    private static final int MAX_DROPPED = 256;
+    /** The chunks examined for reuse before a new one is allocated. */
+    private static final int SWEEP_CHUNKS = 4;
+
+    private final @Nullable ByteBuffer[] chunks;
+    /** The end of each chunk's last entry. */
+    private final int[] ends;
+
+    private final SequencedSet<Long> dropped = new LinkedHashSet<>();
+    private int allocatedChunks;
+    private int sweep;
     /** The positions in one turn: the capacity rounded up to a power of two. */
     private final long turn;
 
@@ -44,6 +60,7 @@ final class RecordRing implements AutoCloseable {
         chunks = new ByteBuffer[(int) Math.max(1, bytes >> CHUNK_BITS)];
         turn = Long.highestOneBit(2L * chunks.length - 1) << CHUNK_BITS;
         maxSlots = maxIndexBytes / Long.BYTES;
+        ends = new int[chunks.length];
         head = turn;
     }
 
@@ -83,7 +100,9 @@ final class RecordRing implements AutoCloseable {
                 growIfCrowded();
                 slot = claim(collection, number);
             }
-            slots[slot] = allocate(HEADER + Math.max(0, size)) << TAG_BITS | tag(collection);
+            long position = allocate(HEADER + Math.max(0, size));
+            usedSlots += slots[slot] == 0 ? 1 : 0;
+            slots[slot] = position << TAG_BITS | tag(collection);
         }
         int at = offset(position(slot));
         chunk(position(slot))
@@ -116,7 +135,7 @@ final class RecordRing implements AutoCloseable {
         for (int slot = first + 1; slot < first + WAYS; slot++) {
             oldest = slots[slot] < slots[oldest] ? slot : oldest;
         }
-        usedSlots += slots[oldest] == 0 ? 1 : 0;
+
         return oldest;
     }
 
@@ -131,12 +150,13 @@ final class RecordRing implements AutoCloseable {
             long position = entry >>> TAG_BITS;
             if (isIntact(position)) {
                 ByteBuffer chunk = chunk(position);
-                slots[claim(chunk.getLong(offset(position)), chunk.getLong(offset(position) + NUMBER))] = entry;
+                int slot = claim(chunk.getLong(offset(position)), chunk.getLong(offset(position) + NUMBER));
+                usedSlots += slots[slot] == 0 ? 1 : 0;
+                slots[slot] = entry;
             }
         }
     }
 
-    @SuppressWarnings("MustBeClosedChecker") // The arena is closed with the ring.
     private long allocate(int size) {
         if (offset(head) + size > CHUNK_BYTES) {
             head += CHUNK_BYTES - offset(head);
@@ -145,14 +165,61 @@ final class RecordRing implements AutoCloseable {
             head = (head | (turn - 1)) + 1;
         }
         if (chunks[chunkIndex(head)] == null) {
-            if (arena == null) {
-                arena = Arena.ofShared();
-            }
-            chunks[chunkIndex(head)] =
-                    arena.allocate(CHUNK_BYTES).asByteBuffer().order(ByteOrder.nativeOrder());
+            chunks[chunkIndex(head)] = obtainChunk();
         }
+        chunk(head).putInt(offset(head) + LENGTH, size);
+        ends[chunkIndex(head)] = offset(head) + size;
         head += size;
         return head - size;
+    }
+
+    /** Reuses a chunk of mostly obsolete entries, so that memory grows with the live records and not with the writes. */
+    @SuppressWarnings("MustBeClosedChecker") // The arena is closed with the ring.
+    private ByteBuffer obtainChunk() {
+        for (int examined = 0; examined < Math.min(SWEEP_CHUNKS, allocatedChunks); ) {
+            sweep = (sweep + 1) % chunks.length;
+            ByteBuffer chunk = chunks[sweep];
+            if (chunk != null) {
+                examined++;
+                if (evictIfObsolete(chunk, sweep)) {
+                    chunks[sweep] = null;
+                    return chunk;
+                }
+            }
+        }
+        if (arena == null) {
+            arena = Arena.ofShared();
+        }
+        ByteBuffer fresh = arena.allocate(CHUNK_BYTES).asByteBuffer().order(ByteOrder.nativeOrder());
+        allocatedChunks++;
+        return fresh;
+    }
+
+    private boolean evictIfObsolete(ByteBuffer chunk, int index) {
+        IntStream.Builder referring = IntStream.builder();
+        int liveBytes = 0;
+        for (int at = 0; at < ends[index]; at += chunk.getInt(at + LENGTH)) {
+            int slot = find(chunk.getLong(at), chunk.getLong(at + NUMBER));
+            if (slot >= 0 && chunkIndex(position(slot)) == index && offset(position(slot)) == at) {
+                referring.add(slot);
+                liveBytes += dropped.contains(chunk.getLong(at)) ? 0 : Math.max(0, chunk.getInt(at + SIZE));
+                if (liveBytes > CHUNK_BYTES / 16) {
+                    return false;
+                }
+            }
+        }
+        referring.build().forEach(slot -> {
+            slots[slot] = 0;
+            usedSlots--;
+        });
+        return true;
+    }
+
+    /** Hints that a collection's entries are obsolete. */
+    synchronized void drop(long collection) {
+        if (dropped.add(collection) && dropped.size() > MAX_DROPPED) {
+            dropped.removeFirst();
+        }
     }
 
     /** Consecutive records use consecutive buckets, so a collection rarely collides with itself. */
@@ -173,7 +240,7 @@ final class RecordRing implements AutoCloseable {
     }
 
     private ByteBuffer chunk(long position) {
-        return chunks[chunkIndex(position)];
+        return Objects.requireNonNull(chunks[chunkIndex(position)]);
     }
 
     private int chunkIndex(long position) {
@@ -185,7 +252,7 @@ final class RecordRing implements AutoCloseable {
     }
 
     synchronized long usedBytes() {
-        return Math.min((long) chunks.length << CHUNK_BITS, head - turn);
+        return Math.min((long) allocatedChunks << CHUNK_BITS, head - turn);
     }
 
     @Override

@@ -16,6 +16,7 @@ public final class Rows implements AutoCloseable {
     private static final int KEY_BUFFER_BYTES = 64;
 
     private final ReadView view;
+    private final Family family;
     private Walk walk;
     private RocksIterator iterator;
 
@@ -42,6 +43,7 @@ public final class Rows implements AutoCloseable {
     /** Opens a range; {@code overlay} may be null. */
     Rows(ReadView view, Family family, byte[] from, byte[] to, Overlay overlay, Supplier<Walk> opener) {
         this.view = view;
+        this.family = family;
         this.from = from;
         this.to = to;
         walk = opener.get();
@@ -73,6 +75,7 @@ public final class Rows implements AutoCloseable {
     }
 
     private void seekIterator(byte[] target, boolean backwards) {
+        view.countSeek(family);
         if (backwards) {
             iterator.seekForPrev(target);
         } else {
@@ -142,6 +145,23 @@ public final class Rows implements AutoCloseable {
         }
         iterator.next();
         return isOn(true);
+    }
+
+    /** Whether forward steps stop at the end of the range, so that the caller need not compare keys. */
+    public boolean endsExactly() {
+        return laid == null && to.length <= Walk.BOUND_BYTES;
+    }
+
+    /** Takes up to {@code count} forward steps and returns how many reached a row. Requires {@link #endsExactly}. */
+    public synchronized long skip(long count) {
+        check();
+        for (long steps = 0; steps < count; steps++) {
+            iterator.next();
+            if (!isOn(true)) {
+                return steps;
+            }
+        }
+        return count;
     }
 
     public synchronized boolean previous() {

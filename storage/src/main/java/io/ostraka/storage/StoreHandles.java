@@ -32,9 +32,10 @@ record StoreHandles(
         List<ColumnFamilyHandle> allHandles,
         List<AutoCloseable> options,
         RecordCache cache,
-        Map<Family, EmptyRanges> emptyRanges) {
+        Map<Family, EmptyRanges> emptyRanges,
+        IndexCompaction indexCompaction) {
     /** Pinned because checkpoints are sent to members that may run an older RocksDB. */
-    private static final int TABLE_FORMAT = 6;
+    static final int TABLE_FORMAT = 6;
 
     /** Writes a batch and returns its last sequence number. Serialized, so that the caches know the first in advance. */
     synchronized long write(WriteOptions how, Batch batch) throws RocksDBException {
@@ -46,6 +47,7 @@ record StoreHandles(
             emptyRanges.forEach((family, ranges) -> ranges.beforeWrite(batch.writes(family), sequence));
             database.write(how, encoded);
             written = true;
+            indexCompaction.wrote(batch.writes(Family.INDEX).size());
             return database.getLatestSequenceNumber();
         } finally {
             if (!written) {
@@ -97,7 +99,8 @@ record StoreHandles(
                     all,
                     options,
                     resources.newRecordCache(),
-                    new EnumMap<>(Map.of(Family.RECORDS, new EmptyRanges(), Family.INDEX, new EmptyRanges())));
+                    new EnumMap<>(Map.of(Family.RECORDS, new EmptyRanges(), Family.INDEX, new EmptyRanges())),
+                    new IndexCompaction());
         } catch (RocksDBException | IOException e) {
             closeAll(options);
             throw new StorageFailure("the database in " + folder + " cannot be opened", e);
@@ -142,7 +145,10 @@ record StoreHandles(
                     .setWriteBufferSize(resources.limits().memtableBytes())
                     .setMaxWriteBufferNumber(3)
                     // Each index seek visits every level 0 file, while record reads have a cache and a filter.
-                    .setLevel0FileNumCompactionTrigger(family == Family.RECORDS ? 12 : 4)
+                    .setLevel0FileNumCompactionTrigger(
+                            family == Family.RECORDS || family == Family.OPLOG ? 12 : IndexCompaction.LEVEL_0_FILES)
+                    .setLevel0SlowdownWritesTrigger(2 * IndexCompaction.BULK_LEVEL_0_FILES)
+                    .setLevel0StopWritesTrigger(3 * IndexCompaction.BULK_LEVEL_0_FILES)
                     .setCompressionType(CompressionType.LZ4_COMPRESSION)
                     .setLevelCompactionDynamicLevelBytes(true);
             options.add(result);

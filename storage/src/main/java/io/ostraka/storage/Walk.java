@@ -16,7 +16,7 @@ import org.rocksdb.Snapshot;
 /** RocksDB's objects of a walk below an upper bound. One thread at a time. */
 final class Walk implements AutoCloseable {
     /** Capacity of a reusable upper bound. A longer bound is rounded up to fit. */
-    private static final int BOUND_BYTES = 512;
+    static final int BOUND_BYTES = 512;
 
     /** Where the upper bound lies, if it can change. */
     private final Optional<ByteBuffer> bound;

@@ -235,4 +235,23 @@ class EngineTest {
         }
         assertThat(Thread.activeCount()).isEqualTo(before);
     }
+
+    @Test
+    void indexEntriesAreFlushedOnceABurstHasEnded() {
+        try (Batch batch = engine.batch()) {
+            for (int id = 1; id <= IndexCompaction.MIN_BURST; id++) {
+                new IndexStore(8).put(batch, Keys.ofInt(id), RecordId.of(id), new byte[0]);
+            }
+            engine.write(batch);
+        }
+        engine.tuneCompaction();
+        assertThat(engine.property("num-entries-active-mem-table")).isEqualTo(IndexCompaction.MIN_BURST);
+        engine.tuneCompaction();
+        assertThat(engine.property("num-entries-active-mem-table")).isZero();
+        try (ReadView view = engine.read();
+                Rows rows = new IndexStore(8).rows(view)) {
+            assertThat(rows.first()).isTrue();
+            assertThat(rows.skip(Long.MAX_VALUE)).isEqualTo(IndexCompaction.MIN_BURST - 1);
+        }
+    }
 }

@@ -1,0 +1,81 @@
+package io.ostraka.storage;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.NullMarked;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Adapts the compaction of indexes to the workload. Each seek visits every level 0 file, but each merge of those small
+ * files rewrites the level below. Many files are therefore kept during a bulk load, and none after it. Thread-safe.
+ */
+@NullMarked
+final class IndexCompaction {
+    static final int LEVEL_0_FILES = 4;
+    static final int BULK_LEVEL_0_FILES = 20;
+    static final long MIN_BURST = 50_000;
+    /** A burst of this many entries is worth merging into a store of any size. */
+    private static final long LARGE_BURST = 1_000_000;
+
+    private static final long IDLE_WRITES = 200;
+    private static final long BULK_WRITES = 10_000;
+
+    private final AtomicLong recent = new AtomicLong();
+    private final LongAdder seeks = new LongAdder();
+    private long unmerged;
+    private int trigger = LEVEL_0_FILES;
+    // Both lose a quarter at each check.
+    private long writeRate;
+    private long seekRate;
+
+    void sought() {
+        seeks.increment();
+    }
+
+    void wrote(int indexEntries) {
+        recent.addAndGet(indexEntries);
+    }
+
+    /** Called about once a second. The work runs on RocksDB's threads. */
+    synchronized void check(StoreHandles store) throws RocksDBException {
+        ColumnFamilyHandle index = Objects.requireNonNull(store.handles().get(Family.INDEX));
+        long written = recent.getAndSet(0);
+        unmerged += written;
+        writeRate = writeRate * 3 / 4 + written;
+        seekRate = seekRate * 3 / 4 + seeks.sumThenReset();
+        boolean idle = written <= IDLE_WRITES;
+        if (idle
+                && unmerged >= MIN_BURST
+                && unmerged
+                        >= Math.min(
+                                LARGE_BURST,
+                                store.database().getLongProperty(index, "rocksdb.estimate-num-keys") / 8)) {
+            unmerged = 0;
+            try (FlushOptions flush = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
+                store.database().flush(flush, List.copyOf(store.handles().values()));
+            }
+            setTrigger(store.database(), index, 1);
+        } else if (!idle && writeRate > Math.max(BULK_WRITES, 2 * seekRate)) {
+            setTrigger(store.database(), index, BULK_LEVEL_0_FILES);
+        } else if (trigger == 1 ? !idle : seekRate > writeRate) {
+            setTrigger(store.database(), index, LEVEL_0_FILES);
+        }
+    }
+
+    private void setTrigger(RocksDB database, ColumnFamilyHandle index, int wanted) throws RocksDBException {
+        if (trigger != wanted) {
+            trigger = wanted;
+            database.setOptions(
+                    index,
+                    MutableColumnFamilyOptions.builder()
+                            .setLevel0FileNumCompactionTrigger(wanted)
+                            .build());
+        }
+    }
+}
