@@ -61,6 +61,22 @@ final class IndexRangeScan implements Source.Walk<Source.Entry> {
                 keys ? IndexStore.keyString(key) : NOT_READ, keys ? rows.value() : NOT_READ, IndexStore.recordId(key));
     }
 
+    @Override
+    public long skip(long count) {
+        long skipped = 0;
+        while (skipped < count) {
+            if (inRange && !backwards && commonEnd == null && rows.endsExactly()) {
+                skipped += rows.skip(count - skipped);
+                inRange = skipped == count;
+            } else if (next() == null) {
+                break;
+            } else {
+                skipped++;
+            }
+        }
+        return skipped;
+    }
+
     /** Positions the iterator for a range. No seek is needed if the previous range ended in or beyond it. */
     private boolean enter(byte[] low, byte[] high) {
         if (commonEnd == null) {

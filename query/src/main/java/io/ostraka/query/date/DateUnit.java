@@ -33,10 +33,14 @@ public enum DateUnit {
     private static final long MAX_CALENDAR_BIN = 100_000_000_000L;
     private static final LocalDate BIN_ORIGIN = LocalDate.of(2000, 1, 1);
 
+    private static final long UTC_BIN_ORIGIN = DateZone.UTC.toMillis(BIN_ORIGIN.atStartOfDay());
+
     private final ChronoUnit base;
+    private final long baseMillis;
 
     DateUnit(ChronoUnit base) {
         this.base = base;
+        baseMillis = base.getDuration().toMillis();
     }
 
     public static DateUnit of(String name) {
@@ -49,7 +53,7 @@ public enum DateUnit {
 
     /** The length of the unit; an average for months, quarters and years. */
     public long millis() {
-        return inBaseUnits(base.getDuration().toMillis());
+        return inBaseUnits(baseMillis);
     }
 
     private long inBaseUnits(long amount) {
@@ -88,7 +92,8 @@ public enum DateUnit {
     public long truncate(long date, long binSize, DateZone zone, DayOfWeek weekStart) {
         try {
             if (base.isTimeBased()) {
-                long distance = Math.subtractExact(date, zone.toMillis(BIN_ORIGIN.atStartOfDay()));
+                long distance = Math.subtractExact(
+                        date, zone.isUtc() ? UTC_BIN_ORIGIN : zone.toMillis(BIN_ORIGIN.atStartOfDay()));
                 return Math.subtractExact(date, Math.floorMod(distance, Math.multiplyExact(binSize, millis())));
             }
             if (binSize > MAX_CALENDAR_BIN) {

@@ -52,11 +52,7 @@ public final class Execution implements AutoCloseable {
 
     /** Runs to the end and tells how many rows there were. The way to run a {@link PlanNode.Count}. */
     public long count() {
-        long count = 0;
-        while (rows.next() != null) {
-            count++;
-        }
-        return count;
+        return rows.skip(Long.MAX_VALUE);
     }
 
     /** What has been done so far, by node. */
@@ -91,6 +87,11 @@ public final class Execution implements AutoCloseable {
             public RawDocument next() {
                 Row row = Execution.this.next();
                 return row == null ? null : shown.apply(row);
+            }
+
+            @Override
+            public long skip(long count) {
+                return rows.skip(count);
             }
 
             @Override
@@ -193,6 +194,11 @@ public final class Execution implements AutoCloseable {
                 counters.oneReturned();
             }
             return row;
+        }
+
+        @Override
+        public long skip(long count) {
+            return counters.skip(operator, count);
         }
 
         @Override

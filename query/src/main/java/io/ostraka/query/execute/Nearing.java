@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 
 /**
- * Documents by distance. Looks around the point, as far as a first distance, then four times as far each time, without the
+ * Documents by distance. Looks around the point, as far as a first distance, then farther each time, without the
  * cells it has seen; what is nearer than it has looked is given, nearest first, and what is farther waits.
  */
 final class Nearing extends Operator {
@@ -46,6 +46,7 @@ final class Nearing extends Operator {
             new PriorityQueue<>(Comparator.comparingDouble(Waiting::distance).thenComparing(Waiting::id));
     private Intervals looked = Intervals.NONE;
     private double reached = -1;
+    private boolean foundAny;
 
     Nearing(PlanNode.GeoNear node, Source source, RunContext context, NodeCounters counters) {
         super(List.of());
@@ -77,7 +78,7 @@ final class Nearing extends Operator {
             if (reached >= farthest) {
                 return null;
             }
-            look(reached < 0 ? near.first() : near.next(reached));
+            look(reached < 0 ? near.first() : near.next(reached, foundAny));
         }
     }
 
@@ -110,6 +111,7 @@ final class Nearing extends Operator {
     private void consider(RecordId id) {
         Optional<RawDocument> document = source.fetch(id);
         counters.oneDocument();
+        foundAny = true;
         if (document.isEmpty() || !filter.test(document.get())) {
             return;
         }

@@ -49,6 +49,19 @@ public final class NodeCounters {
         return row;
     }
 
+    long skip(Operator operator, long count) {
+        long start = clock == null ? 0 : clock.getAsLong();
+        long skipped = operator.skip(count);
+        elapsedNanos += clock == null ? 0 : clock.getAsLong() - start;
+        returned += skipped;
+        ended |= skipped < count;
+        return skipped;
+    }
+
+    void addKeys(long count) {
+        keysExamined += count;
+    }
+
     void oneReturned() {
         returned++;
     }

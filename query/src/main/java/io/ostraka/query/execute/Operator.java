@@ -67,6 +67,11 @@ abstract class Operator implements Source.Walk<Row> {
         public Row next() {
             return input().next();
         }
+
+        @Override
+        public long skip(long count) {
+            return input().skip(count);
+        }
     }
 
     static final class Fetching extends Operator {
@@ -164,14 +169,9 @@ abstract class Operator implements Source.Walk<Row> {
 
         @Override
         public Row next() {
-            while (left > 0) {
-                left--;
-                if (input().next() == null) {
-                    left = 0;
-                    return null;
-                }
-            }
-            return input().next();
+            long wanted = left;
+            left = 0;
+            return wanted > 0 && input().skip(wanted) < wanted ? null : input().next();
         }
     }
 

@@ -56,6 +56,9 @@ final class Scans {
         /** A guess at how much longer a field is in a document than in a key: its name, mostly. */
         private static final int FIELD_BYTES = 16;
 
+        /** The entries skipped between checks for interruption. */
+        private static final int SKIP_STEP = 256;
+
         private final PlanNode.IndexScan scan;
         private final boolean keys;
         private final Source source;
@@ -105,6 +108,18 @@ final class Scans {
                     return new Row(entry.id(), keys ? document(scan.index(), entry) : RawDocument.EMPTY);
                 }
             }
+        }
+
+        @Override
+        public long skip(long count) {
+            // The first entry opens the scan.
+            long skipped = super.skip(repeats ? count : Math.min(1, count));
+            for (long step = repeats ? 0 : skipped; step > 0 && skipped < count; skipped += step) {
+                context.interruption().check();
+                step = entries.skip(Math.min(SKIP_STEP, count - skipped));
+                counters.addKeys(step);
+            }
+            return skipped;
         }
 
         private RawDocument document(IndexDefinition index, Source.Entry entry) {

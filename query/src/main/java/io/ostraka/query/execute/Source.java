@@ -24,6 +24,15 @@ public interface Source {
         /** The next one, or null at the end; after null it goes on giving null. */
         T next();
 
+        /** Skips up to {@code count} items and returns how many there were. */
+        default long skip(long count) {
+            long skipped = 0;
+            while (skipped < count && next() != null) {
+                skipped++;
+            }
+            return skipped;
+        }
+
         @Override
         void close();
     }

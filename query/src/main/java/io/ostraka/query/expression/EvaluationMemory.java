@@ -8,7 +8,9 @@ import io.ostraka.query.run.RunContext;
 import io.ostraka.query.value.ValueSize;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
+import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
+import org.bson.BsonNull;
 import org.bson.BsonNumber;
 import org.bson.BsonString;
 import org.bson.BsonValue;
@@ -56,6 +58,8 @@ final class EvaluationMemory implements AutoCloseable {
     BsonValue keep(long mark, String operator, BsonValue result) {
         if (result instanceof BsonNumber
                 || result instanceof BsonBoolean
+                || result instanceof BsonDateTime
+                || result instanceof BsonNull
                 || (result instanceof BsonString text && text.getValue().length() < SMALL_OPERANDS)) {
             held = mark;
             addWork(1);

@@ -199,8 +199,14 @@ public final class Evaluator {
     private BsonValue call(Expression.Call call, Scope scope) {
         BsonValue[] arguments = new BsonValue[call.arguments().size()];
         for (int i = 0; i < arguments.length; i++) {
-            arguments[i] = value(call.arguments().get(i), scope);
+            Expression argument = call.arguments().get(i);
+            arguments[i] = argument instanceof Expression.Literal(var constant)
+                    ? constant
+                    : argument instanceof Expression.Field(var path)
+                            ? decode(scope.root(), path)
+                            : value(argument, scope);
             if (i + 1 < arguments.length
+                    && !Function.isOmitted(arguments[i])
                     && Values.isNullish(arguments[i])
                     && STOP_AT_NULL.contains(call.function().name())) {
                 arguments = Arrays.copyOf(arguments, i + 1);

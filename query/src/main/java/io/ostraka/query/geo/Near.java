@@ -21,8 +21,8 @@ public record Near(Geometry.Flat centre, Unit unit, double least, double most) {
     /** The first distance that is looked at, in radians of the sphere: about a hundred metres. */
     private static final double FIRST_RADIANS = 1.6e-5;
 
-    /** How much wider each further look is. */
-    private static final double WIDER = 4;
+    /** The growth of the search radius while nothing was found. Afterwards it doubles. */
+    private static final double WIDER = 8;
 
     /** Distances as clients give and are given them. */
     public enum Unit {
@@ -72,8 +72,8 @@ public record Near(Geometry.Flat centre, Unit unit, double least, double most) {
     }
 
     /** The distance up to which is looked after one that was not enough. */
-    public double next(double distance) {
-        return Math.min(most, Math.max(distance, Double.MIN_NORMAL) * WIDER);
+    public double next(double distance, boolean foundAny) {
+        return Math.min(most, Math.max(distance, Double.MIN_NORMAL) * (foundAny ? 2 : WIDER));
     }
 
     /** The distance beyond which nothing more is found: on the sphere, or among the cells of a plane. */

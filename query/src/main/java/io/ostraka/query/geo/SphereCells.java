@@ -27,6 +27,10 @@ public final class SphereCells {
             .setMaxLevel(FINEST_LEVEL)
             .build();
 
+    /** A few cells cover a circle well, and a search by distance covers one for each ring. */
+    private static final S2RegionCoverer CAP_COVERER =
+            S2RegionCoverer.builder().setMaxCells(8).setMaxLevel(FINEST_LEVEL).build();
+
     private SphereCells() {}
 
     /** The keys of a geometry, each once. */
@@ -48,13 +52,14 @@ public final class SphereCells {
 
     /** Where the keys of all that meets some of these regions are, in any order. */
     public static List<CellRange> of(List<? extends S2Region> regions) {
-        List<CellRange> all = new ArrayList<>();
+        Set<CellRange> all = new LinkedHashSet<>();
         for (S2Region region : regions) {
-            for (S2CellId cell : COVERER.getCovering(region).cellIds()) {
-                add(cell, all);
-            }
+            (region instanceof S2Cap ? CAP_COVERER : COVERER)
+                    .getCovering(region)
+                    .cellIds()
+                    .forEach(cell -> add(cell, all));
         }
-        return all;
+        return List.copyOf(all);
     }
 
     /** Where the keys of all that meets a geometry are, in any order. */
@@ -64,9 +69,9 @@ public final class SphereCells {
         // A point at the border of a cell is as well in the next one.
         geometry.points().forEach(point -> regions.add(around(point)));
         geometry.lines().forEach(line -> line.vertices().forEach(vertex -> regions.add(around(vertex))));
-        List<CellRange> all = of(regions);
+        Set<CellRange> all = new LinkedHashSet<>(of(regions));
         geometry.points().forEach(point -> add(S2CellId.fromPoint(point), all));
-        return all;
+        return List.copyOf(all);
     }
 
     private static S2Region around(S2Point point) {
@@ -74,11 +79,13 @@ public final class SphereCells {
     }
 
     /** What is within a cell, and the cells it is within. */
-    private static void add(S2CellId cell, List<CellRange> all) {
+    private static void add(S2CellId cell, Set<CellRange> all) {
         all.add(new CellRange(key(cell.rangeMin().id()), key(cell.rangeMax().id())));
         for (int level = cell.level() - 1; level >= 0; level--) {
             long above = key(cell.parent(level).id());
-            all.add(new CellRange(above, above));
+            if (!all.add(new CellRange(above, above))) {
+                return; // Its ancestors were added with it.
+            }
         }
     }
 }

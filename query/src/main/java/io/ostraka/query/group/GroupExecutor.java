@@ -13,7 +13,9 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.query.accumulator.Accumulator;
 import io.ostraka.query.accumulator.CollectingAccumulators;
 import io.ostraka.query.expression.Evaluator;
+import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.Scope;
+import io.ostraka.query.expression.TimeBins;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.BsonInvalidOperationException;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
@@ -42,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class GroupExecutor implements BlockingStage {
     private static final int GROUP_OVERHEAD_BYTES = 160;
+    private static final int COUNT_STEP = 256;
 
     private static final class Member {
         final BsonValue id;
@@ -75,6 +79,7 @@ public final class GroupExecutor implements BlockingStage {
     private final RunContext context;
     private final Map<KeyString, Member> groups = new LinkedHashMap<>();
     private final KeyedRuns runs;
+    private final @Nullable TimeBins bins;
     private final OperatorMemory memory;
     /** The spilled bytes of large {@code $push} fields, so that one over the limit fails before it fills the disk. */
     private final Map<Map.Entry<KeyString, Integer>, ValueSize> spilledPushes = new HashMap<>();
@@ -89,12 +94,17 @@ public final class GroupExecutor implements BlockingStage {
         this.group = group;
         this.context = context;
         this.runs = new KeyedRuns(context);
+        this.bins = TimeBins.of(group.id()).orElse(null);
         this.memory = new OperatorMemory("$group", context);
     }
 
     public Iterator<RawDocument> run(DocumentStream input) {
-        BlockingStage.forEach(
-                input, context, group.part() == Stage.Group.Part.COMBINE ? this::combine : this::accumulate);
+        if (ignoresContent()) {
+            count(input);
+        } else {
+            BlockingStage.forEach(
+                    input, context, group.part() == Stage.Group.Part.COMBINE ? this::combine : this::accumulate);
+        }
         if (!runs.isEmpty()) {
             spill();
             return combined();
@@ -111,6 +121,29 @@ public final class GroupExecutor implements BlockingStage {
                 return show(members.next());
             }
         };
+    }
+
+    /** Whether the stage only counts documents, as {@code countDocuments} does. */
+    private boolean ignoresContent() {
+        return group.part() != Stage.Group.Part.COMBINE
+                && group.id() instanceof Expression.Literal
+                && group.fields().stream()
+                        .allMatch(field -> field.kind().name().equals("$sum")
+                                && field.input().equals(new Expression.Literal(new BsonInt32(1))));
+    }
+
+    private void count(DocumentStream input) {
+        for (long step = input.skip(COUNT_STEP); step > 0; step = input.skip(COUNT_STEP)) {
+            context.interruption().check();
+            for (Accumulator sum : memberOf(new Scope(RawDocument.EMPTY, context)).fields) {
+                sum.add(new BsonInt32((int) step));
+            }
+        }
+    }
+
+    private Member memberOf(Scope scope) {
+        BsonValue id = key(scope);
+        return member(Values.isMissing(id) ? BsonNull.VALUE : id);
     }
 
     private void spill() {
@@ -227,8 +260,7 @@ public final class GroupExecutor implements BlockingStage {
 
     private void accumulate(RawDocument document) {
         Scope scope = new Scope(document, context);
-        BsonValue id = key(scope);
-        Member member = member(Values.isMissing(id) ? BsonNull.VALUE : id);
+        Member member = memberOf(scope);
 
         for (int i = 0; i < member.fields.length; i++) {
             AccumulatedFields.add(group.fields().get(i), member.fields[i], document, scope);
@@ -238,7 +270,7 @@ public final class GroupExecutor implements BlockingStage {
 
     private BsonValue key(Scope scope) {
         try {
-            return Evaluator.evaluate(group.id(), scope);
+            return bins == null ? Evaluator.evaluate(group.id(), scope) : bins.evaluate(scope);
         } catch (CommandException e) {
             // A value outside the boundaries of $bucket has a code of its own.
             throw e.code() == SWITCH_NO_BRANCH ? location(7158303, "%s", e.getMessage()) : e;

@@ -16,6 +16,7 @@ import io.ostraka.query.stage.SpillableList;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -42,13 +43,16 @@ public final class GraphLookupExecutor {
 
     private final Stage.GraphLookup stage;
     private final RunContext context;
+    private final GraphPrefetcher prefetched;
     private final Set<KeyString> visited = new HashSet<>();
     private final Set<KeyString> asked = new HashSet<>();
     private final SpillableList<RawDocument> found;
     private final OperatorMemory memory;
     private long keyBytes;
 
-    private GraphLookupExecutor(Stage.GraphLookup stage, RunContext context, SpillableList<RawDocument> found) {
+    private GraphLookupExecutor(
+            Stage.GraphLookup stage, GraphPrefetcher prefetched, RunContext context, SpillableList<RawDocument> found) {
+        this.prefetched = prefetched;
         this.stage = stage;
         this.context = context;
         this.found = found;
@@ -56,10 +60,11 @@ public final class GraphLookupExecutor {
     }
 
     /** Returns the document with all its matches, which must fit in memory. */
-    public static RawDocument apply(Stage.GraphLookup stage, RawDocument document, RunContext context) {
+    public static RawDocument apply(
+            Stage.GraphLookup stage, RawDocument document, GraphPrefetcher prefetched, RunContext context) {
         try (SpillableList<RawDocument> all = SpillableList.documents("$graphLookup", context.with(SpillSpace.NONE));
                 OperatorMemory encoding = new OperatorMemory("$graphLookup", context)) {
-            new GraphLookupExecutor(stage, context, all).walk(document);
+            new GraphLookupExecutor(stage, prefetched, context, all).walk(document);
             RawBuilder array = new RawBuilder();
             for (int i = 0; i < all.size(); i++) {
                 encoding.hold(OperatorMemory.ENCODING_COPIES
@@ -71,10 +76,11 @@ public final class GraphLookupExecutor {
     }
 
     /** Streams a document's matches, spilling to disk if needed. */
-    public static DocumentStream found(Stage.GraphLookup stage, RawDocument document, RunContext context) {
+    public static DocumentStream found(
+            Stage.GraphLookup stage, RawDocument document, GraphPrefetcher prefetched, RunContext context) {
         SpillableList<RawDocument> all = SpillableList.documents("$graphLookup", context);
         try {
-            new GraphLookupExecutor(stage, context, all).walk(document);
+            new GraphLookupExecutor(stage, prefetched, context, all).walk(document);
         } catch (RuntimeException e) {
             all.close();
             throw e;
@@ -95,17 +101,13 @@ public final class GraphLookupExecutor {
 
     private void walk(RawDocument document) {
         try (memory) {
-            walk(Evaluator.evaluate(stage.startWith(), new Scope(document, context)));
+            walk(startValues(stage, document, context));
         }
     }
 
-    private void walk(BsonValue start) {
+    private void walk(List<BsonValue> start) {
         Map<KeyString, BsonValue> first = new LinkedHashMap<>();
-        if (start.isArray()) {
-            start.asArray().forEach(value -> enter(first, value));
-        } else if (!Values.isMissing(start)) {
-            enter(first, start);
-        }
+        start.forEach(value -> enter(first, value));
         Map<KeyString, BsonValue> frontier = first;
         for (long depth = 0; !frontier.isEmpty() && (stage.depthMax() < 0 || depth <= stage.depthMax()); depth++) {
             context.interruption().check();
@@ -137,7 +139,16 @@ public final class GraphLookupExecutor {
     /** Queries the frontier in batches that fit into a request, and returns the next frontier. */
     private Map<KeyString, BsonValue> expand(Map<KeyString, BsonValue> frontier, long depth) {
         Map<KeyString, BsonValue> next = new LinkedHashMap<>();
-        for (Iterator<BsonValue> values = frontier.values().iterator(); values.hasNext(); ) {
+        List<BsonValue> unknown = new ArrayList<>();
+        frontier.forEach((key, value) -> {
+            List<RawDocument> matches = prefetched.matches(key);
+            if (matches == null) {
+                unknown.add(value);
+            } else {
+                matches.forEach(document -> take(document, depth, next));
+            }
+        });
+        for (Iterator<BsonValue> values = unknown.iterator(); values.hasNext(); ) {
             BsonArray batch = new BsonArray();
             ValueSize size = new ValueSize("$graphLookup");
             while (values.hasNext() && size.bytes() < BATCH_BYTES) {
@@ -149,7 +160,13 @@ public final class GraphLookupExecutor {
         return next;
     }
 
-    private void step(BsonArray values, long depth, Map<KeyString, BsonValue> next) {
+    static List<BsonValue> startValues(Stage.GraphLookup stage, RawDocument document, RunContext context) {
+        BsonValue start = Evaluator.evaluate(stage.startWith(), new Scope(document, context));
+        return start.isArray() ? start.asArray() : Values.isMissing(start) ? List.of() : List.of(start);
+    }
+
+    /** Finds the documents that any of the values connects to. */
+    static DocumentStream query(Stage.GraphLookup stage, BsonArray values, RunContext context) {
         BsonArray conditions = new BsonArray(List.of(JoinValues.filter(stage.connectTo(), values)));
         if (values.contains(BsonNull.VALUE)) {
             conditions.add(new BsonDocument(stage.connectTo().text(), new BsonDocument("$exists", BsonBoolean.TRUE)));
@@ -160,8 +177,12 @@ public final class GraphLookupExecutor {
         BsonValue match = conditions.size() == 1 ? conditions.getFirst() : new BsonDocument("$and", conditions);
         List<RawDocument> pipeline = List.of(RawDocument.of(new BsonDocument("$match", match)));
 
-        try (DocumentStream stream = context.foreign()
-                .read(Optional.of(stage.from()), pipeline, stage.outer().toLet())) {
+        return context.foreign()
+                .read(Optional.of(stage.from()), pipeline, stage.outer().toLet());
+    }
+
+    private void step(BsonArray values, long depth, Map<KeyString, BsonValue> next) {
+        try (DocumentStream stream = query(stage, values, context)) {
             for (RawDocument document = stream.next(); document != null; document = stream.next()) {
                 context.interruption().check();
                 take(document, depth, next);

@@ -67,4 +67,13 @@ final class JoinValues {
                         .map(value -> filter(path, List.of(value)))
                         .toList()));
     }
+
+    /** Whether matching this value is equivalent to comparing keys. */
+    static boolean isPlain(BsonValue value) {
+        return switch (value.getBsonType()) {
+            case NULL, DOUBLE, INT32, INT64, DECIMAL128, STRING, OBJECT_ID, BOOLEAN, DATE_TIME, BINARY, TIMESTAMP ->
+                true;
+            default -> false;
+        };
+    }
 }

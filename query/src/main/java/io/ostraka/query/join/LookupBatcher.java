@@ -184,16 +184,7 @@ final class LookupBatcher implements DocumentStream {
     /** Returns a document's join values, or empty unless they are a few plain values. */
     private Optional<List<BsonValue>> local(RawDocument document) {
         return Optional.of(JoinValues.local(document, equality.local()))
-                .filter(all -> all.stream().allMatch(LookupBatcher::isPlain));
-    }
-
-    /** Whether matching this value is equivalent to comparing keys. */
-    private static boolean isPlain(BsonValue value) {
-        return switch (value.getBsonType()) {
-            case NULL, DOUBLE, INT32, INT64, DECIMAL128, STRING, OBJECT_ID, BOOLEAN, DATE_TIME, BINARY, TIMESTAMP ->
-                true;
-            default -> false;
-        };
+                .filter(all -> all.stream().allMatch(JoinValues::isPlain));
     }
 
     @Override

@@ -15,8 +15,8 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.group.BucketAutoExecutor;
 import io.ostraka.query.group.GroupExecutor;
-import io.ostraka.query.join.CachedReads;
 import io.ostraka.query.join.GraphLookupExecutor;
+import io.ostraka.query.join.GraphPrefetcher;
 import io.ostraka.query.join.LookupStream;
 import io.ostraka.query.join.UnionStream;
 import io.ostraka.query.projection.Projector;
@@ -106,8 +106,8 @@ final class StageStreams {
                 yield later(input, () -> run.run(input), run);
             }
             case Stage.GraphLookup lookup -> {
-                RunContext cached = CachedReads.in(context);
-                yield mapping(input, document -> GraphLookupExecutor.apply(lookup, document, cached));
+                GraphPrefetcher ahead = new GraphPrefetcher(lookup, input, context);
+                yield mapping(ahead, document -> GraphLookupExecutor.apply(lookup, document, ahead, context));
             }
             case Stage.Lookup lookup -> new LookupStream(lookup, input, context);
             case Stage.Redact redact -> redacting(redact, input, context);

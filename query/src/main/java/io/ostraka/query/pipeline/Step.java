@@ -3,6 +3,7 @@ package io.ostraka.query.pipeline;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.join.ChunkedJoin;
 import io.ostraka.query.join.GraphLookupExecutor;
+import io.ostraka.query.join.GraphPrefetcher;
 import io.ostraka.query.join.LookupStream;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
@@ -49,13 +50,15 @@ record Step(Stage stage, Optional<Stage.Unwind> unwinding) {
                 LookupStream matches = new LookupStream(lookup, input, context);
                 yield new ChunkedJoin(lookup.as(), matches::matches, matches, matches.documents(), context);
             }
-            case Stage.GraphLookup lookup ->
-                new ChunkedJoin(
+            case Stage.GraphLookup lookup -> {
+                GraphPrefetcher ahead = new GraphPrefetcher(lookup, input, context);
+                yield new ChunkedJoin(
                         lookup.as(),
-                        document -> GraphLookupExecutor.found(lookup, document, context),
-                        input,
-                        input,
+                        document -> GraphLookupExecutor.found(lookup, document, ahead, context),
+                        ahead,
+                        ahead,
                         context);
+            }
             default -> throw new IllegalStateException("only joins are unwound as they run");
         };
         return new UnwindStream(unwinding.get(), join, join::goesOn, context);

@@ -10,6 +10,15 @@ public interface DocumentStream extends AutoCloseable {
     /** The next document, or null at the end. After null it goes on giving null. */
     RawDocument next();
 
+    /** Skips up to {@code count} documents and returns how many there were. */
+    default long skip(long count) {
+        long skipped = 0;
+        while (skipped < count && next() != null) {
+            skipped++;
+        }
+        return skipped;
+    }
+
     @Override
     void close();
 

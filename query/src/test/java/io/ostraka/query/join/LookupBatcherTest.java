@@ -56,6 +56,20 @@ class LookupBatcherTest {
         }
     }
 
+    @Property(tries = 300)
+    void eachGraphIsSearchedAsIfItWereAlone(@ForAll long seed) {
+        AnyQuery any = new AnyQuery(seed);
+        List<RawDocument> documents = any.documents(30);
+        List<RawDocument> others = any.documents(20);
+        String pipeline = "[{$graphLookup: {from: 'others', startWith: '$" + any.one(FIELDS) + "', connectFromField: '"
+                + any.one(FIELDS) + "', connectToField: '" + any.one(FIELDS)
+                + "', depthField: 'depth', as: 'all'}}, {$unwind: '$all'}]";
+        RunContext context = any.one(List.of(CONTEXT, FOLDING));
+        List<RawDocument> alone = new ArrayList<>();
+        documents.forEach(each -> alone.addAll(join(List.of(each), others, pipeline, context)));
+        assertThat(join(documents, others, pipeline, context)).as(pipeline).containsExactlyInAnyOrderElementsOf(alone);
+    }
+
     @Test
     void manyAskSeldom() {
         List<RawDocument> documents = new ArrayList<>();
