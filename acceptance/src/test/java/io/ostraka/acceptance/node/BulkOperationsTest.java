@@ -1,6 +1,7 @@
 package io.ostraka.acceptance.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.MongoBulkWriteException;
 import com.mongodb.client.MongoClient;
@@ -12,6 +13,7 @@ import com.mongodb.client.model.CountOptions;
 import com.mongodb.client.model.DeleteOneModel;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.IndexOptions;
+import com.mongodb.client.model.InsertManyOptions;
 import com.mongodb.client.model.UpdateOneModel;
 import com.mongodb.client.model.UpdateOptions;
 import com.mongodb.client.model.WriteModel;
@@ -24,6 +26,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.bson.BsonDateTime;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -85,6 +88,54 @@ class BulkOperationsTest {
         } catch (MongoBulkWriteException e) {
             return e.getWriteErrors().size();
         }
+    }
+
+    @Test
+    void aLongInsertFindsDuplicatesInItsPreviousProposal(SharedCluster shared) {
+        for (boolean ordered : List.of(true, false)) {
+            MongoCollection<Document> collection = collection(shared.client(), "long" + ordered, 1);
+            List<Document> documents = IntStream.rangeClosed(1, 3_500)
+                    .mapToObj(id -> new Document("_id", id == 2_001 ? 2_000 : id))
+                    .toList();
+            assertThatThrownBy(() -> collection.insertMany(documents, new InsertManyOptions().ordered(ordered)))
+                    .isInstanceOfSatisfying(MongoBulkWriteException.class, error -> {
+                        assertThat(error.getWriteErrors()).extracting("index").containsExactly(2_000);
+                        assertThat(error.getWriteResult().getInsertedCount()).isEqualTo(ordered ? 2_000 : 3_499);
+                    });
+            assertThat(collection.countDocuments()).isEqualTo(ordered ? 2_001 : 3_500);
+            assertValid(shared, "long" + ordered);
+        }
+    }
+
+    @Test
+    void countsAndSkipsCrossIndexRanges(SharedCluster shared) {
+        MongoCollection<Document> collection = collection(shared.client(), "skipped", 2_100);
+        Document key = Document.parse("{a: 1, u: 1}");
+        collection.createIndex(key);
+        Document filter = Document.parse("{a: {$in: [1, 3, 4, 9]}}");
+        List<Document> all = collection.find(filter).sort(key).into(new ArrayList<>());
+        assertThat(collection.countDocuments(filter)).isEqualTo(900);
+        for (int skip : List.of(1, 2, 257, 299, 300, 301, 600, 899, 900, 901)) {
+            assertThat(collection.find(filter).sort(key).skip(skip).limit(2).into(new ArrayList<>()))
+                    .isEqualTo(all.stream().skip(skip).limit(2).toList());
+        }
+    }
+
+    @Test
+    void groupingByTimeEqualsTruncatingEachDate(SharedCluster shared) {
+        MongoCollection<Document> collection = collection(shared.client(), "bins", 1);
+        collection.insertMany(IntStream.range(-300, 300)
+                .mapToObj(i -> new Document("at", new BsonDateTime(i / 2 * 900_000L - i % 2)))
+                .toList());
+        String bin = "{$dateTrunc: {date: '$at', unit: 'hour', binSize: 5, timezone: 'Asia/Kathmandu'}}";
+        assertThat(collection
+                        .aggregate(List.of(Document.parse("{$group: {_id: " + bin + ", n: {$sum: 1}}}")))
+                        .into(new HashSet<>()))
+                .hasSizeGreaterThan(10)
+                .isEqualTo(collection
+                        .aggregate(List.of(
+                                Document.parse("{$group: {_id: {$ifNull: [" + bin + ", null]}, n: {$sum: 1}}}")))
+                        .into(new HashSet<>()));
     }
 
     @Test

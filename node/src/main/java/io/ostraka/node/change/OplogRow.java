@@ -88,7 +88,7 @@ public record OplogRow(
             long wallMillis) {
         /** The form in proposals and in the store. */
         public RawDocument toRaw() {
-            RawBuilder builder = new RawBuilder(160);
+            RawBuilder builder = new RawBuilder(256);
             builder.put("op", kind.letter()).put("ns", namespace.toString());
             collection.ifPresent(uuid -> builder.put("ui", binary(uuid)));
             documentKey.ifPresent(key -> builder.put("o2", key));
@@ -104,7 +104,7 @@ public record OplogRow(
                 builder.put("pre", true);
             }
             command.ifPresent(document -> builder.put("o", document));
-            return builder.put("wall", new BsonDateTime(wallMillis)).build();
+            return builder.put("wall", new BsonDateTime(wallMillis)).buildShortLived();
         }
 
         static Header of(RawDocument raw) {

@@ -31,17 +31,22 @@ import io.ostraka.node.write.WriteError;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.output.OutCollection;
+import io.ostraka.replication.Fate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** Inserts documents, about a megabyte per proposal. Thread-safe. */
+/** Inserts documents, about a megabyte per proposal. It evaluates one proposal while the previous one commits. Thread-safe. */
 @NullMarked
 public final class Inserter {
 
     private record Ready(int index, RawDocument document, List<DocumentKeys> keys, Optional<byte[]> shardKey) {}
+
+    private record InFlight(LockSet locks, CompletableFuture<Fate> fate, ChangeList changes, int documents) {}
 
     private final WriteParts parts;
     private final Transactions transactions;
@@ -87,6 +92,7 @@ public final class Inserter {
         private int next;
         private long bytes; // Counts only inserted documents.
         private boolean stopped;
+        private @Nullable InFlight inFlight;
 
         Run(
                 Namespace namespace,
@@ -108,6 +114,7 @@ public final class Inserter {
                 try {
                     step();
                 } catch (CommandException stale) {
+                    awaitInFlight();
                     if (stale.code().kind() != ErrorCode.Kind.ROUTING || (inserted == 0 && errors.isEmpty())) {
                         throw stale;
                     }
@@ -120,6 +127,15 @@ public final class Inserter {
                 }
             }
             errors.sort(Comparator.comparingInt(WriteError::index));
+        }
+
+        private void awaitInFlight() {
+            InFlight previous = inFlight;
+            inFlight = null;
+            if (previous != null) {
+                parts.proposer().await(previous.locks, previous.fate, previous.changes, operation);
+                inserted += previous.documents;
+            }
         }
 
         private void step() {
@@ -139,6 +155,7 @@ public final class Inserter {
                 handedOn = true;
                 if (collection.isEmpty()) {
                     locks.close();
+                    awaitInFlight();
                     checkImplicitCreate(namespace);
                     parts.guard().checkImplicitCreate(operation, namespace);
                     new CollectionWriter(parts).createImplicitly(namespace, operation);
@@ -208,8 +225,14 @@ public final class Inserter {
                     count = changes.records();
                     moreToEvict = count > 0 && parts.capped().evict(present.get(), now, count, bytes, changes);
                 }
+                // A later document must not commit if an earlier proposal fails.
+                awaitInFlight();
                 recorded.session().addTo(changes, collection.uuid(), locks);
                 proposed = true;
+                if (count > 0 && !moreToEvict && !stopped && next < documents.size()) {
+                    inFlight = new InFlight(locks, parts.proposer().submit(locks, changes, operation), changes, count);
+                    return true;
+                }
                 parts.proposer().propose(locks, changes, operation);
                 inserted += count;
                 if (moreToEvict) {

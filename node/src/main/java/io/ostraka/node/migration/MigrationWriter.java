@@ -20,15 +20,19 @@ import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.DocumentOwnership;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteParts;
+import io.ostraka.replication.Fate;
 import io.ostraka.storage.KeyLookup;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
@@ -86,6 +90,7 @@ public final class MigrationWriter {
         try (View view = parts.views().open()) {
             Incoming incoming = new Incoming(term, view, target);
             try (KeyLookup _ = incoming.equalIds) {
+                incoming.announce(changes);
                 changes.forEach(incoming::take);
             }
             alongside.forEach(incoming::store);
@@ -114,6 +119,8 @@ public final class MigrationWriter {
         private final Map<RecordId, Optional<RawDocument>> now = new HashMap<>();
         private final TreeSet<RecordId> touched = new TreeSet<>();
         private DocumentSum grown = DocumentSum.NONE;
+        /** Whether no stored document has an {@code _id} of this batch. */
+        private boolean vacant;
 
         Incoming(Term term, View view, Target into) {
             this.term = term;
@@ -129,6 +136,21 @@ public final class MigrationWriter {
 
         private Optional<RawDocument> present(RecordId id) {
             return now.computeIfAbsent(id, asked -> view.document(target, asked));
+        }
+
+        /** One seek replaces a seek per document where the {@code _id}s ascend with the shard key. */
+        void announce(List<Moved> batch) {
+            List<KeyString> ids = new ArrayList<>();
+            for (Moved moved : batch) {
+                if (!(moved instanceof Moved.Put(var document))) {
+                    return;
+                }
+                ids.addAll(parts.indexer().keys(target.idIndex(), document).keys());
+            }
+            vacant = ids.size() > 1
+                    && target.idIndex().hasCurrentKeys()
+                    && equalIds.isEmpty(
+                            Collections.min(ids).bytes(), Collections.max(ids).bytes());
         }
 
         void take(Moved moved) {
@@ -148,7 +170,7 @@ public final class MigrationWriter {
         /** Finds this migration's records with an {@code _id}; rarely more than one. */
         private List<RecordId> find(KeyString id) {
             List<RecordId> found = new ArrayList<>(1);
-            for (boolean on = equalIds.first(id.bytes()); on; on = equalIds.next()) {
+            for (boolean on = !vacant && equalIds.first(id.bytes()); on; on = equalIds.next()) {
                 RecordId record = equalIds.record();
                 if (present(record)
                         .filter(document -> isLeftBehind(target, range, document))
@@ -235,16 +257,16 @@ public final class MigrationWriter {
      *
      * @param seen the scanned collection; another of the same name is unaffected
      * @param ids the records of one proposal
-     * @return the number deleted
+     * @return a function that waits for the commit and returns the number deleted
      */
-    public int deleteUnowned(CollectionEntry seen, KeyRange range, List<RecordId> ids, Operation operation) {
+    public IntSupplier deleteUnowned(CollectionEntry seen, KeyRange range, List<RecordId> ids, Operation operation) {
         LockSet locks = parts.terms().current().locks().begin().collection(seen.namespace(), false, operation);
         boolean proposed = false;
         try {
             Optional<CollectionEntry> found =
                     parts.views().catalog().find(seen.namespace()).filter(now -> now.ident() == seen.ident());
             if (found.isEmpty()) {
-                return 0;
+                return () -> 0;
             }
             CollectionEntry entry = found.get();
             List<RecordId> locked = new ArrayList<>();
@@ -263,10 +285,15 @@ public final class MigrationWriter {
                                     now, id, document, parts.indexer().keys(now, document), false));
                 }
             }
-            int count = changes.records();
+            if (changes.isEmpty()) {
+                return () -> 0;
+            }
             proposed = true;
-            parts.proposer().propose(locks, changes, operation);
-            return count;
+            CompletableFuture<Fate> fate = parts.proposer().submit(locks, changes, operation);
+            return () -> {
+                parts.proposer().await(locks, fate, changes, operation);
+                return changes.records();
+            };
         } finally {
             if (!proposed) {
                 locks.close();

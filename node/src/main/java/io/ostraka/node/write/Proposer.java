@@ -108,6 +108,16 @@ public final class Proposer {
 
     private void propose(
             LockSet locks, ChangeList changes, Company company, Operation operation, Consumer<Fate> settled) {
+        await(locks, submit(locks, changes, company, operation, settled), changes, operation);
+    }
+
+    /** Proposes without waiting. The locks are released when the fate is known; the caller must still {@link #await} it. */
+    public CompletableFuture<Fate> submit(LockSet locks, ChangeList changes, Operation operation) {
+        return submit(locks, changes, Company.NONE, operation, _ -> {});
+    }
+
+    private CompletableFuture<Fate> submit(
+            LockSet locks, ChangeList changes, Company company, Operation operation, Consumer<Fate> settled) {
         enter(locks, operation, settled);
         operation.proposes();
         List<byte[]> proposals = new ArrayList<>();
@@ -136,7 +146,7 @@ public final class Proposer {
             gate.leave();
         });
         company.follow(released);
-        await(locks, released, changes, operation);
+        return released;
     }
 
     /**

@@ -370,8 +370,8 @@ class OwnershipTest {
         assertThat(seen).hasSize(4);
         assertThat(test.member()
                         .mover()
-                        .deleteUnowned(
-                                test.member().views().catalog().get(USERS), range(0, 10), seen, test.operation()))
+                        .deleteUnowned(test.member().views().catalog().get(USERS), range(0, 10), seen, test.operation())
+                        .getAsInt())
                 .isEqualTo(2);
         assertThat(totals().documents()).isEqualTo(2);
         assertThat(totals().unowned()).isZero();

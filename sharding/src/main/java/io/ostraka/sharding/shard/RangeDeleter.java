@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
@@ -160,26 +162,23 @@ public final class RangeDeleter implements AutoCloseable {
             Optional<byte[]> after = Optional.empty();
             boolean more = true;
             boolean skipped = false;
+            // Without clients, the next batch is read while one commits.
+            BooleanSupplier inFlight = () -> true;
             while (more && !loop.isClosed()) {
                 long began = clock.nanos();
                 Batch batch = batch(row, after);
-                if (batch.over) {
-                    return;
-                }
-                if (!batch.ids.isEmpty()) {
-                    int deleted = migrationWriter.deleteUnowned(
-                            batch.collection.orElseThrow(), MoveRows.range(row), batch.ids, operation());
-                    skipped |= deleted < batch.ids.size();
-                    counters.add(ShardCount.DOCUMENTS_DELETED, deleted);
-                    counters.add(ShardCount.BYTES_DELETED, batch.bytes * deleted / batch.ids.size());
-                }
+                BooleanSupplier previous = inFlight;
+                inFlight = delete(row, batch);
+                skipped |= !previous.getAsBoolean() || batch.over;
                 after = batch.last;
                 more = batch.last.isPresent();
                 if (restful && !cleaning.hasQueuedThreads() && load.isBusy()) {
+                    skipped |= !inFlight.getAsBoolean();
+                    inFlight = () -> true;
                     load.rest(began);
                 }
             }
-            if (!loop.isClosed() && !skipped) {
+            if (inFlight.getAsBoolean() && !loop.isClosed() && !skipped) {
                 forget(row);
             }
         } finally {
@@ -241,6 +240,21 @@ public final class RangeDeleter implements AutoCloseable {
             });
             return new Batch(entry, ids, bytes[0], done ? Optional.empty() : Optional.ofNullable(last[0]), false);
         }
+    }
+
+    /** Starts a deletion. The result waits for it, and tells whether it deleted the whole batch. */
+    private BooleanSupplier delete(BsonDocument row, Batch batch) {
+        if (batch.ids.isEmpty()) {
+            return () -> true;
+        }
+        IntSupplier commit = migrationWriter.deleteUnowned(
+                batch.collection.orElseThrow(), MoveRows.range(row), batch.ids, operation());
+        return () -> {
+            int deleted = commit.getAsInt();
+            counters.add(ShardCount.DOCUMENTS_DELETED, deleted);
+            counters.add(ShardCount.BYTES_DELETED, batch.bytes * deleted / batch.ids.size());
+            return deleted == batch.ids.size();
+        };
     }
 
     private void forget(BsonDocument row) {
