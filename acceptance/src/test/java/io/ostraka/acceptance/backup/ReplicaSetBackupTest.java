@@ -2,6 +2,7 @@ package io.ostraka.acceptance.backup;
 
 import static io.ostraka.acceptance.support.Templates.format;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
@@ -125,6 +126,31 @@ class ReplicaSetBackupTest {
         try (MemberProcess other = open(target.resolve("rs"), 0)) {
             assertThat(ToolRun.fails("backup", "--uri", "mongodb://" + other.address(), "--to", archive))
                     .contains("another deployment");
+        }
+    }
+
+    @Test
+    void theRestoredOplogStartsAtTheCheckpoint() throws IOException {
+        BsonTimestamp before = insert(2, 10);
+        BsonTimestamp after;
+        try (ToolRun run = ToolRun.follow(uri, archive)) {
+            run.awaitOutput("Copied 1.");
+            after = insert(3, 10);
+        }
+        assertThat(restoredIds()).containsExactly(1, 2, 3);
+        try (MemberProcess restored = open(target.resolve("rs"), 0);
+                MongoClient reader = ClusterByHand.direct(restored.address());
+                View view = restored.member().view()) {
+            assertThat(view.oplogTotals().bytes()).isBetween(1L, 10_000L);
+            assertThatThrownBy(() ->
+                            things(reader).watch().startAtOperationTime(before).first())
+                    .hasMessageContaining("ChangeStreamHistoryLost");
+            assertThat(things(reader)
+                            .watch()
+                            .startAtOperationTime(after)
+                            .first()
+                            .getFullDocument())
+                    .containsEntry("_id", 3);
         }
     }
 

@@ -36,9 +36,10 @@ final class ToolRun implements AutoCloseable {
 
     /** Returns once the archive is restorable. */
     static ToolRun follow(String uri, Path archive, Object... options) {
-        ToolRun run = new ToolRun(
-                Stream.concat(Stream.of("backup", "--follow", "--uri", uri, "--to", archive), Stream.of(options))
-                        .toArray());
+        ToolRun run = new ToolRun(Stream.concat(
+                        Stream.of("backup", "--follow", "--network-only", "--uri", uri, "--to", archive),
+                        Stream.of(options))
+                .toArray());
         run.awaitOutput("covers");
         return run;
     }

@@ -23,8 +23,12 @@ public final class Parallel {
 
     /** Starts no task after a failure, and throws that failure when the running ones have ended. */
     public static <T> void forEach(Collection<T> items, Task<T> task) {
+        forEach(items, THREADS, task);
+    }
+
+    public static <T> void forEach(Collection<T> items, int concurrency, Task<T> task) {
         Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
-        try (ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
+        try (ExecutorService threads = Executors.newFixedThreadPool(concurrency)) {
             for (T item : items) {
                 threads.execute(() -> {
                     try {

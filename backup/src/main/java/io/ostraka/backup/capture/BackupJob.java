@@ -42,8 +42,9 @@ public final class BackupJob {
      * @param interval the age at which a followed backup is succeeded by a new one
      * @param keep how many backups the archive retains
      * @param maxLagBytes how much unarchived log a member keeps
+     * @param networkOnly whether to download even the files that this host can read
      */
-    public record Settings(boolean follow, Duration interval, int keep, long maxLagBytes) {
+    public record Settings(boolean follow, Duration interval, int keep, long maxLagBytes, boolean networkOnly) {
         /** How long the servers wait for this job, and this job for them. */
         Duration leaseDuration() {
             return follow ? Duration.ofHours(1) : Duration.ofMinutes(5);
@@ -191,7 +192,7 @@ public final class BackupJob {
 
     private RunningBackup takeOnce() throws IOException {
         UUID lease = Ids.system().uuid();
-        CheckpointCopier copier = new CheckpointCopier(deployment, archive, reporter, lease);
+        CheckpointCopier copier = new CheckpointCopier(deployment, archive, reporter, lease, settings.networkOnly());
         Path directory = archive.createBackup();
         RunningBackup backup = new RunningBackup(deployment, directory, lease);
         try {

@@ -14,11 +14,15 @@ import io.ostraka.core.file.Durable;
 import io.ostraka.storage.TableFiles;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,15 +40,21 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class CheckpointCopier {
     private static final int MAX_ATTEMPTS = 5;
+    private static final int WRITE_BYTES = 128 << 10;
+    /** Per replica set. One file is synced and verified while the others are downloaded. */
+    private static final int CONCURRENT_FILES = 3;
 
     private final Deployment deployment;
     private final Archive archive;
     private final Reporter reporter;
     private final UUID lease;
+    private final boolean networkOnly;
     private final Map<UUID, Path> existing = new ConcurrentHashMap<>();
     private final AtomicLong downloaded = new AtomicLong();
 
-    CheckpointCopier(Deployment deployment, Archive archive, Reporter reporter, UUID lease) throws IOException {
+    CheckpointCopier(Deployment deployment, Archive archive, Reporter reporter, UUID lease, boolean networkOnly)
+            throws IOException {
+        this.networkOnly = networkOnly;
         this.deployment = deployment;
         this.archive = archive;
         this.reporter = reporter;
@@ -72,9 +82,11 @@ final class CheckpointCopier {
             try {
                 Parallel.forEach(
                         listed,
+                        CONCURRENT_FILES,
                         file -> files.add(store(
                                 shard,
                                 file.getString("name").getValue(),
+                                file.getString("path").getValue(),
                                 file.getBinary("id").asUuid(),
                                 file.getNumber("size").longValue())));
             } catch (MongoException e) {
@@ -91,7 +103,7 @@ final class CheckpointCopier {
         }
     }
 
-    private StoredFile store(String shard, String name, UUID id, long size) throws IOException {
+    private StoredFile store(String shard, String name, String serverPath, UUID id, long size) throws IOException {
         Path known = existing.get(id);
         if (known != null) {
             StoredFile file = new StoredFile(name, id, size, StoredFile.checksum(known));
@@ -103,14 +115,40 @@ final class CheckpointCopier {
         }
         Path partial = Files.createTempFile(archive.files(), "download", ".partial");
         try {
-            StoredFile file = new StoredFile(name, id, size, download(shard, id, size, partial));
+            OptionalLong local = networkOnly ? OptionalLong.empty() : copyLocally(serverPath, id, size, partial);
+            StoredFile file = new StoredFile(
+                    name, id, size, local.isPresent() ? local.getAsLong() : download(shard, id, size, partial));
             if (TableFiles.isTable(name)) {
                 verifyTable(partial, shard, name);
             }
+            Durable.sync(partial);
             existing.put(id, Files.move(partial, archive.path(file), StandardCopyOption.ATOMIC_MOVE));
             return file;
         } finally {
             Files.deleteIfExists(partial);
+        }
+    }
+
+    /** Copies a table file and returns its checksum, if this host has the file with that ID at that path. */
+    private OptionalLong copyLocally(String serverPath, UUID id, long size, Path target) {
+        try {
+            Path source = Path.of(serverPath);
+            // A path such as //host/share would make Windows contact that host.
+            if (!serverPath.matches("/\\w.*")
+                    || !TableFiles.isTable(serverPath)
+                    || !Files.isRegularFile(source)
+                    || Files.size(source) != size
+                    || !TableFiles.identity(source).equals(id)) {
+                return OptionalLong.empty();
+            }
+            try (FileChannel out = FileChannel.open(target, StandardOpenOption.WRITE)) {
+                long crc = StoredFile.copy(source, out);
+                downloaded.addAndGet(size);
+                reporter.advance(size);
+                return OptionalLong.of(crc);
+            }
+        } catch (IOException | InvalidPathException e) {
+            return OptionalLong.empty(); // The download reports any lasting error.
         }
     }
 
@@ -125,14 +163,17 @@ final class CheckpointCopier {
                         Deployment.command(BackupSpecs.READ_FILE, lease)
                                 .append("file", new BsonBinary(id))
                                 .append("offset", new BsonInt64(offset)));
-                out.write(data);
-                crc.update(data);
+                for (int at = 0; at < data.length; at += WRITE_BYTES) {
+                    int length = Math.min(WRITE_BYTES, data.length - at);
+                    out.write(data, at, length);
+                    crc.update(data, at, length);
+                }
                 offset += data.length;
                 downloaded.addAndGet(data.length);
                 reporter.advance(data.length);
             }
         }
-        Durable.sync(target);
+
         return crc.getValue();
     }
 

@@ -43,6 +43,9 @@ final class BackupCommand implements ToolCommand {
     @Option(names = "--follow", description = "Archive all later writes until stopped, for restores to any time.")
     private boolean follow;
 
+    @Option(names = "--network-only", description = "download all files, even from servers on this host")
+    private boolean networkOnly;
+
     @Option(
             names = "--interval",
             paramLabel = "SECONDS",
@@ -72,7 +75,7 @@ final class BackupCommand implements ToolCommand {
         List<Integer> numbers =
                 Stream.of(interval, keep, maxLag).filter(Objects::nonNull).toList();
         if (verify != null) {
-            return connection.isEmpty() && to == null && !follow && numbers.isEmpty()
+            return connection.isEmpty() && to == null && !follow && !networkOnly && numbers.isEmpty()
                     ? Optional.empty()
                     : Optional.of("--verify takes no other option");
         }
@@ -95,7 +98,8 @@ final class BackupCommand implements ToolCommand {
                 follow,
                 interval == null ? Duration.ofDays(1) : Duration.ofSeconds(interval),
                 keep == null ? Integer.MAX_VALUE : keep,
-                (maxLag == null ? 4096L : maxLag.longValue()) << 20);
+                (maxLag == null ? 4096L : maxLag.longValue()) << 20,
+                networkOnly);
         try (MongoClient client = connection.connect()) {
             new BackupJob(client, new Archive(Objects.requireNonNull(to)), settings, stop, reporter).run();
         }

@@ -128,6 +128,7 @@ public final class RestoreJob {
                 try (DataFolder folder = lock(part, staging);
                         OfflineMember member = new OfflineMember(folder, resources)) {
                     replay(part, member);
+                    member.finishReplay();
                     addresses.store(part, member);
                     inspect(part, member);
                 }

@@ -6,11 +6,15 @@ import io.ostraka.core.file.Directories;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.storage.CheckpointTrimmer;
 import io.ostraka.storage.Engine;
+import io.ostraka.storage.Family;
 import io.ostraka.storage.StorageFailure;
 import io.ostraka.storage.TableFiles;
+import java.io.EOFException;
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -20,6 +24,8 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +35,9 @@ import org.slf4j.LoggerFactory;
 public final class BackupCheckpoints {
     private static final Logger LOG = LoggerFactory.getLogger(BackupCheckpoints.class);
     private static final long IDLE_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(5);
-    private static final int READ_BYTES = 1 << 20;
+    private static final int READ_BYTES = 1_000_000;
+    /** The JDK copies through a native buffer of this size, which stays in the processor cache. */
+    private static final int COPY_BYTES = 128 << 10;
 
     /** A file of a checkpoint. Equal IDs mean equal contents. */
     public record Entry(UUID id, Path path, long size) {}
@@ -38,13 +46,16 @@ public final class BackupCheckpoints {
 
     private final Path root;
     private final Engine engine;
+    private final BooleanSupplier needsOplog;
     private final Clock clock;
     private final Ids ids;
     private final Map<UUID, Checkpoint> open = new ConcurrentHashMap<>();
 
-    public BackupCheckpoints(Path root, Engine engine, Clock clock, Ids ids) {
+    /** Checkpoints omit the oplog unless {@code needsOplog} reports a migration or resharding that reads it. */
+    public BackupCheckpoints(Path root, Engine engine, BooleanSupplier needsOplog, Clock clock, Ids ids) {
         this.root = root;
         this.engine = engine;
+        this.needsOplog = needsOplog;
         this.clock = clock;
         this.ids = ids;
         delete(root);
@@ -57,6 +68,10 @@ public final class BackupCheckpoints {
         try {
             Files.createDirectories(root);
             engine.checkpoint(directory);
+            // Every restorable time is after this check. A migration that starts later clones all earlier writes.
+            if (!needsOplog.getAsBoolean()) {
+                CheckpointTrimmer.drop(directory, Family.OPLOG);
+            }
             Map<UUID, Entry> files = new LinkedHashMap<>();
             for (Path file : Directories.list(directory, ".*")) {
                 UUID id = TableFiles.isTable(file.toString()) ? TableFiles.identity(file) : ids.uuid();
@@ -72,7 +87,7 @@ public final class BackupCheckpoints {
     }
 
     /** Reads the next part of a file. Throws NoSuchKey if this member does not have the checkpoint. */
-    public byte[] read(UUID lease, UUID file, long offset) {
+    public ByteBuffer read(UUID lease, UUID file, long offset, IntFunction<ByteBuffer> allocator) {
         Checkpoint checkpoint = open.get(lease);
         Entry entry = checkpoint == null ? null : checkpoint.files().get(file);
         if (entry == null) {
@@ -82,10 +97,15 @@ public final class BackupCheckpoints {
             throw ErrorCode.BAD_VALUE.because("Offset %d is past the end of checkpoint file %s", offset, file);
         }
         keepAlive(lease);
-        try (RandomAccessFile in = new RandomAccessFile(entry.path().toFile(), "r")) {
-            byte[] data = new byte[(int) Math.min(READ_BYTES, entry.size() - offset)];
-            in.seek(offset);
-            in.readFully(data);
+        try (FileChannel in = FileChannel.open(entry.path())) {
+            ByteBuffer data = allocator.apply((int) Math.min(READ_BYTES, entry.size() - offset));
+            for (int at = 0; at < data.limit(); ) {
+                int read = in.read(data.slice(at, Math.min(COPY_BYTES, data.limit() - at)), offset + at);
+                if (read < 0) {
+                    throw new EOFException("the file is shorter than listed");
+                }
+                at += read;
+            }
             return data;
         } catch (IOException e) {
             throw ErrorCode.OPERATION_FAILED.because("Cannot read %s: %s", entry.path(), e);

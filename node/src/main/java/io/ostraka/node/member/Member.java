@@ -108,7 +108,11 @@ public final class Member implements AutoCloseable {
         spilled = SpillFolder.open(folder.path(), SpillFolder.BYTES_MAX);
         spill = new FolderSpill(spilled);
         backups = new BackupCheckpoints(
-                folder.path().resolve("ostraka.checkpoints"), engine, settings.clock(), settings.ids());
+                folder.path().resolve("ostraka.checkpoints"),
+                engine,
+                () -> oplogNeededFrom.getAsLong() != -1,
+                settings.clock(),
+                settings.ids());
         applier = Applier.open(engine, clock, folder.stamp().memberId());
         views = new Views(engine, applier);
 
@@ -262,6 +266,7 @@ public final class Member implements AutoCloseable {
         transactions().expire(now);
         applier.expireHistory(now);
         backups.expire();
+        engine.tuneCompaction();
         int unused = engine.releaseIdleIterators();
         folder.raiseFormat(formatVersion());
     }

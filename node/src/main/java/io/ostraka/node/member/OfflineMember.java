@@ -12,14 +12,18 @@ import io.ostraka.core.time.Ids;
 import io.ostraka.node.apply.Applier;
 import io.ostraka.node.apply.RedoRecord;
 import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.Proposal;
 import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.transaction.CommitDecisions;
 import io.ostraka.node.transaction.Transactions;
+import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.StoredFormat;
+import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.Indexer;
 import io.ostraka.node.write.Proposer;
 import io.ostraka.node.write.Terms;
@@ -49,6 +53,9 @@ public final class OfflineMember implements AutoCloseable {
     private final Operation operation = Operation.ofProcess("restore", "admin", Deadline.never(Clock.SYSTEM));
     private final Applier applier;
     private final Views views;
+    /** The first time that the oplog covers if the checkpoint has none; otherwise 0. */
+    private final long oplogStart;
+
     private @Nullable LocalGroup group;
     private @Nullable WriteParts parts;
 
@@ -65,6 +72,9 @@ public final class OfflineMember implements AutoCloseable {
             throw e;
         }
         views = new Views(engine, applier);
+        try (View view = views.open()) {
+            oplogStart = OplogReader.oldest(view) == 0 ? view.time() + 1 : 0;
+        }
     }
 
     public Views views() {
@@ -79,6 +89,28 @@ public final class OfflineMember implements AutoCloseable {
             applier.history().discardPast();
             Check.that(record.time() == views.time(), "a replayed batch gets its original time");
         }
+    }
+
+    /** Records that an omitted oplog is gone, so that change streams cannot resume before it. Call it after the replay. */
+    public void finishReplay() {
+        if (oplogStart == 0) {
+            return;
+        }
+        ChangeList changes = parts().changes();
+        try (View view = views.open();
+                OplogReader reader = new OplogReader(view, 0, 0)) {
+            long proposals = view.oplogTotals().documents();
+            long bytes = view.oplogTotals().bytes();
+            for (Optional<OplogRow> row = reader.next(); row.isPresent(); row = reader.next()) {
+                proposals -= row.get().number() == 0 ? 1 : 0;
+                bytes -= reader.bytes();
+            }
+            changes.truncateOplog(
+                    Long.compareUnsigned(oplogStart, view.oplogFrom()) > 0 ? oplogStart : view.oplogFrom(),
+                    proposals,
+                    bytes);
+        }
+        parts().proposer().propose(parts().terms().current().locks().begin(), changes, operation);
     }
 
     /** Forgets the original members and identity, so that this member starts as a new replica set of one. */

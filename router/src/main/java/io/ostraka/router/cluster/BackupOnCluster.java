@@ -3,6 +3,7 @@ package io.ostraka.router.cluster;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.spec.BackupSpecs;
+import io.ostraka.core.bson.Bytes;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
@@ -49,6 +50,14 @@ final class BackupOnCluster {
         ShardId shard = new ShardId(fields.requiredString("shard"));
         RawDocument command =
                 Forward.without(operation.request(), Set.of("shard")).build();
-        return Forward.reply(services.shards().get(shard, operation).run("admin", command, Map.of(), true, operation));
+        return withoutStatus(services.shards().get(shard, operation).run("admin", command, Map.of(), true, operation));
+    }
+
+    /** Cuts off {@code ok} and the shard's times in place, to avoid copying file data. Nothing else refers to the reply. */
+    private static RawDocument withoutStatus(RawDocument reply) {
+        int end = reply.find("ok").elementOffset();
+        reply.array()[end] = 0;
+        Bytes.putInt(reply.array(), reply.offset(), end + 1 - reply.offset());
+        return reply;
     }
 }

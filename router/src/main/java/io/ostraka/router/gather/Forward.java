@@ -47,6 +47,6 @@ public final class Forward {
                 own.element(field);
             }
         }
-        return own.build();
+        return own.buildShortLived();
     }
 }

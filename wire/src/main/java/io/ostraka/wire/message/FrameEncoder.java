@@ -2,6 +2,7 @@ package io.ostraka.wire.message;
 
 import io.ostraka.core.bson.Bytes;
 import io.ostraka.core.bson.RawDocument;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,21 @@ public final class FrameEncoder {
         System.arraycopy(added.array(), added.offset() + 4, frame, end, added.size() - 4);
         Bytes.putInt(frame, at, reply.size());
         return frame;
+    }
+
+    /** Returns the same frame in parts that share the reply's arrays. */
+    public static List<ByteBuffer> encodeInParts(int requestId, int responseTo, int flags, Reply reply) {
+        byte[] head = new byte[HEADER + 4 + 1 + 4];
+        header(head, requestId, responseTo, OpCode.MSG);
+        Bytes.putInt(head, 0, Math.addExact(HEADER + 4 + 1, reply.size()));
+        Bytes.putInt(head, HEADER, flags);
+        Bytes.putInt(head, HEADER + 4 + 1, reply.size());
+        RawDocument said = reply.said();
+        RawDocument added = reply.added();
+        return List.of(
+                ByteBuffer.wrap(head),
+                ByteBuffer.wrap(said.array(), said.offset() + 4, said.size() - 5),
+                ByteBuffer.wrap(added.array(), added.offset() + 4, added.size() - 4));
     }
 
     private static long sequenceSize(Map.Entry<String, List<RawDocument>> sequence) {

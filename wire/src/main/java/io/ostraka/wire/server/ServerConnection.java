@@ -20,6 +20,8 @@ import io.ostraka.wire.message.Reply;
 import io.ostraka.wire.transport.FrameException;
 import io.ostraka.wire.transport.Link;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +42,9 @@ final class ServerConnection {
     private static final Logger LOG = LoggerFactory.getLogger("NETWORK");
     /** Smaller answers do not get smaller. */
     private static final int COMPRESSED_FROM = 256;
+
+    /** Copying a larger reply costs more than two extra writes. */
+    private static final int UNCOPIED_FROM = 256 << 10;
 
     private final WireServer server;
     private final Link link;
@@ -195,7 +200,7 @@ final class ServerConnection {
             if (!asked.has(Message.MORE_TO_COME)) {
                 int flags = next.isPresent() ? Message.MORE_TO_COME : 0;
                 int id = nextId();
-                send(FrameEncoder.encode(id, answers, flags, reply), msg.compressor());
+                send(id, answers, flags, reply, msg.compressor());
                 answers = id; // each further one answers the one before
             }
         }
@@ -333,10 +338,23 @@ final class ServerConnection {
         if (message.has(Message.MORE_TO_COME)) {
             return; // the client expects no answer, not even an error
         }
-        send(FrameEncoder.encode(nextId(), message.requestId(), 0, reply), msg.compressor());
+        send(nextId(), message.requestId(), 0, reply, msg.compressor());
     }
 
-    private void send(byte[] frame, Optional<Compressor> wanted) throws IOException {
+    private void send(int id, int responseTo, int flags, Reply reply, Optional<Compressor> wanted) throws IOException {
+        if (wanted.isEmpty() && reply.size() >= UNCOPIED_FROM) {
+            List<ByteBuffer> parts = FrameEncoder.encodeInParts(id, responseTo, flags, reply);
+            int size = parts.stream().mapToInt(ByteBuffer::remaining).sum();
+            sending.lock();
+            try {
+                link.send(parts);
+            } finally {
+                sending.unlock();
+            }
+            counters.sent(size);
+            return;
+        }
+        byte[] frame = FrameEncoder.encode(id, responseTo, flags, reply);
         Optional<Compressor> compressor = wanted.filter(_ -> frame.length >= COMPRESSED_FROM);
         send(compressor.isPresent() ? FrameEncoder.compress(frame, compressor.get()) : frame);
     }

@@ -3,6 +3,8 @@ package io.ostraka.wire.transport;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -82,4 +84,12 @@ public interface Link extends Closeable {
 
     @Override
     void close();
+
+    /** Sends one frame that is given as consecutive parts of arrays. */
+    default void send(List<ByteBuffer> parts) throws IOException {
+        ByteBuffer frame = ByteBuffer.allocate(
+                parts.stream().mapToInt(ByteBuffer::remaining).sum());
+        parts.forEach(frame::put);
+        send(frame.array());
+    }
 }

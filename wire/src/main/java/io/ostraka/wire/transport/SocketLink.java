@@ -12,7 +12,9 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
@@ -251,6 +253,18 @@ final class SocketLink implements Link {
         sendingSince = clock.nanos() | 1; // 0 means that nothing is being sent
         try {
             out.write(frame);
+        } finally {
+            sendingSince = 0;
+        }
+    }
+
+    @Override
+    public void send(List<ByteBuffer> parts) throws IOException {
+        sendingSince = clock.nanos() | 1;
+        try {
+            for (ByteBuffer part : parts) {
+                out.write(part.array(), part.arrayOffset() + part.position(), part.remaining());
+            }
         } finally {
             sendingSince = 0;
         }

@@ -17,9 +17,12 @@ import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.storage.Stamp;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.zip.CRC32C;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
@@ -72,8 +75,8 @@ public final class BackupCommands {
                 BackupSpecs.READ_FILE
                         .withParser(fields -> new FileRequest(
                                 uuid(fields.own()), uuid(fields.requiredValue("file")), count(fields, "offset")))
-                        .handleRaw((request, _) ->
-                                data(checkpoints.read(request.lease(), request.file(), request.offset()))),
+                        .handleRaw((request, _) -> data(allocator ->
+                                checkpoints.read(request.lease(), request.file(), request.offset(), allocator))),
                 BackupSpecs.READ_LOG
                         .withParser(fields ->
                                 new LogRequest(uuid(fields.own()), count(fields, "offset"), count(fields, "end")))
@@ -146,6 +149,7 @@ public final class BackupCommands {
             files.add(new BsonDocument(
                             "name", new BsonString(String.valueOf(file.path().getFileName())))
                     .append("id", new BsonBinary(file.id()))
+                    .append("path", new BsonString(file.path().toAbsolutePath().toString()))
                     .append("size", new BsonInt64(file.size())));
         }
         // The checkpoint contains nothing later than a snapshot that is taken after it.
@@ -162,16 +166,18 @@ public final class BackupCommands {
                 throw ErrorCode.CURSOR_NOT_FOUND.because(
                         "The redo log of replica set %s has nothing at offset %d", set.name(), request.offset());
             }
-            return data(data);
+            return data(allocator -> allocator.apply(data.length).put(0, data));
         }
     }
 
-    private static RawDocument data(byte[] data) {
+    /** Lets a reader fill the reply in place, and adds the checksum. */
+    private static RawDocument data(Function<IntFunction<ByteBuffer>, ByteBuffer> reader) {
+        RawBuilder reply = new RawBuilder();
         CRC32C crc = new CRC32C();
-        crc.update(data);
-        return new RawBuilder(data.length + 32)
-                .put("crc", crc.getValue())
-                .put("data", new BsonBinary(data))
-                .buildShortLived();
+        crc.update(reader.apply(size -> {
+            reply.expect(size + 32);
+            return reply.reserveBinary("data", size);
+        }));
+        return reply.put("crc", crc.getValue()).buildShortLived();
     }
 }
