@@ -33,7 +33,7 @@ public final class Main {
                    ostraka bench drain [MB]             a shard that holds everything, much of it one chunk, is removed
                    ostraka bench transactions DIR [WARM_UP [WORKLOAD ...]]  transfers and ordered inserts beside the MongoDB in DIR
                    ostraka bench security [DIR]        the cost of access control and TLS, here or on the MongoDB in DIR
-                   ostraka bench backup DIR [MB [ostraka|mongodb]]  backup and restore beside the database tools in DIR
+                   ostraka bench backup DIR [MB]  backup and restore beside the database tools in DIR
                    ostraka bench hedging               read p99 with one slow secondary
                    ostraka bench streams [INSERTS]      how soon change streams tell of a write
                    ostraka bench lab [DOCUMENTS]        the shard key lab ranks 20 keys

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Runs the benchmarks {@code compare}, {@code concurrent} and {@code rebalance}. */
@@ -14,32 +15,43 @@ import org.jspecify.annotations.NullMarked;
 public final class CompareCommand {
     private CompareCommand() {}
 
-    /** Takes MongoDB's program directory, the shape, the number of orders, and a workload pattern or warm-up time. */
+    /**
+     * Takes MongoDB's program directory, the shape, the number of orders, and a workload pattern or warm-up time. Several
+     * comma-separated sizes run on the same processes, so that only the first pass is cold.
+     */
     public static void run(String benchmark, List<String> arguments) throws IOException {
         if (arguments.isEmpty()) {
             throw new IllegalArgumentException("Name the directory that contains MongoDB's mongod and mongos");
         }
         String shape = argument(arguments, 1, benchmark.equals("rebalance") ? "shards" : "member");
-        int size = Integer.parseInt(argument(arguments, 2, "100000"));
+        List<Integer> sizes = Stream.of(argument(arguments, 2, "100000").split(",", -1))
+                .map(Integer::valueOf)
+                .toList();
+        if (sizes.size() > 1 && !benchmark.equals("compare")) {
+            throw new IllegalArgumentException("Only compare takes several sizes");
+        }
         try (ProcessCluster ostraka = new ProcessCluster(Optional.empty());
                 ProcessCluster mongodb = new ProcessCluster(Optional.of(Path.of(arguments.getFirst())))) {
             Deployment ours = Deployment.start(ostraka, shape);
             Deployment theirs = Deployment.start(mongodb, shape);
-            switch (benchmark) {
-                case "concurrent" ->
-                    ConcurrentComparison.run(ours, theirs, size, Integer.parseInt(argument(arguments, 3, "60")));
-                case "rebalance" -> new Comparison(ours, theirs).moveData(size);
-                default ->
-                    new Comparison(ours, theirs)
-                            .run(
-                                    size,
-                                    Pattern.compile(argument(arguments, 3, "")).asPredicate());
+            for (int size : sizes) {
+                switch (benchmark) {
+                    case "concurrent" ->
+                        ConcurrentComparison.run(ours, theirs, size, Integer.parseInt(argument(arguments, 3, "60")));
+                    case "rebalance" -> new Comparison(ours, theirs).moveData(size);
+                    default ->
+                        new Comparison(ours, theirs)
+                                .run(
+                                        size,
+                                        Pattern.compile(argument(arguments, 3, ""))
+                                                .asPredicate());
+                }
+                System.out.printf(
+                        Locale.ROOT,
+                        "Peak resident memory: %d MB against %d MB%n",
+                        ostraka.peakResidentMegabytes(),
+                        mongodb.peakResidentMegabytes());
             }
-            System.out.printf(
-                    Locale.ROOT,
-                    "Peak resident memory: %d MB against %d MB%n",
-                    ostraka.peakResidentMegabytes(),
-                    mongodb.peakResidentMegabytes());
         }
     }
 

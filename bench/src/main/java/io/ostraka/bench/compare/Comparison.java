@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 final class Comparison {
     static final int WRITE_ROUNDS = 10;
     private static final int READ_ROUNDS = 5;
-    private static final long WARM_UP_NANOS = 1_500_000_000L;
+    private static final long WARM_UP_NANOS = 1_000_000_000L;
     /** Every workload but deleteMany, on which the next one depends, stops repeating after this long. */
     private static final long ENOUGH_NANOS = 4_000_000_000L;
 
@@ -35,8 +35,10 @@ final class Comparison {
     }
 
     void run(int size, Predicate<String> selected) {
+        List.of(ours, theirs).forEach(Deployment::reset);
         report("unordered load", load(ours, size), load(theirs, size));
         List.of(ours, theirs).forEach(on -> loadOthers(on, size));
+        List.of(ours, theirs).forEach(on -> on.processes().awaitIdle());
         Stream.of(ReadWorkloads.finds(size), ReadWorkloads.pipelines(), WriteWorkloads.all(size))
                 .flatMap(List::stream)
                 .filter(workload -> selected.test(workload.name()))
@@ -55,10 +57,7 @@ final class Comparison {
 
     /** Loads one side at a time, so that its background work does not slow the other. */
     private static long load(Deployment on, int size) {
-        on.createOrders("warmUp", "customer");
-        List<RawBsonDocument> sample = Orders.range(0, 50_000, id -> Orders.order(id, size));
-        var _ = on.insert("warmUp", sample);
-        on.collection("warmUp").drop();
+
         on.createOrders("orders", "customer");
         return fill(on, "orders", size, id -> Orders.order(id, size));
     }
@@ -166,7 +165,7 @@ final class Comparison {
         // By default MongoDB makes resharding last at least five minutes.
         ProcessCluster.admin(
                 theirs.processes().configServer(), "{setParameter: 1, reshardingMinimumOperationDurationMillis: 0}");
-        for (String field : List.of("customer", "_id", "number")) {
+        for (String field : List.of("customer", "number")) {
             command(
                     "resharding by " + field,
                     "{reshardCollection: 'bench.orders', numInitialChunks: 3, key: {" + field + ": 'hashed'}}");

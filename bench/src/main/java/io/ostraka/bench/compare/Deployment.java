@@ -23,10 +23,16 @@ record Deployment(ProcessCluster processes, MongoClient client, boolean sharded)
             default -> throw new IllegalArgumentException("The shape must be member, replicas or shards, not " + shape);
         };
         Deployment deployment = new Deployment(processes, client, shape.equals("shards"));
-        if (deployment.sharded) {
-            deployment.admin("{enableSharding: 'bench', primaryShard: 'shard0'}");
-        }
+        deployment.reset();
         return deployment;
+    }
+
+    /** Leaves an empty database. */
+    void reset() {
+        client.getDatabase("bench").drop();
+        if (sharded) {
+            admin("{enableSharding: 'bench', primaryShard: 'shard0'}");
+        }
     }
 
     MongoCollection<RawBsonDocument> collection(String name) {

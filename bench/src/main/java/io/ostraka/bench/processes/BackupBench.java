@@ -4,7 +4,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.InsertManyOptions;
-import io.ostraka.core.time.Clock;
+import io.ostraka.core.file.Directories;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 
-/** Times backup and restore of three shards against mongodump and mongorestore, on Ostraka and on MongoDB. */
+/** Times backup and restore of three shards against mongodump and mongorestore on MongoDB. */
 @NullMarked
 public final class BackupBench {
     private static final int DOCUMENTS_PER_MEGABYTE = 1024;
@@ -35,39 +35,32 @@ public final class BackupBench {
         this.megabytes = megabytes;
     }
 
-    /** Takes the directory of MongoDB's programs, the size in MB, and the servers to dump: ostraka, mongodb or both. */
+    /** Takes the directory of MongoDB's programs and the size in MB. */
     public static void run(List<String> arguments) throws IOException {
-        List<String> servers =
-                arguments.size() < 3 ? List.of("ostraka", "mongodb") : arguments.subList(2, arguments.size());
-        if (arguments.isEmpty() || !List.of("ostraka", "mongodb").containsAll(servers)) {
-            throw new IllegalArgumentException("Usage: ostraka bench backup DIR [MB [ostraka|mongodb]]");
+        if (arguments.isEmpty() || arguments.size() > 2) {
+            throw new IllegalArgumentException("Usage: ostraka bench backup DIR [MB]");
         }
         BackupBench bench = new BackupBench(
                 Path.of(arguments.getFirst()), arguments.size() < 2 ? 5120 : Integer.parseInt(arguments.get(1)));
-        Seconds own;
-        try (ProcessCluster cluster = new ProcessCluster(Optional.empty())) {
-            MongoClient client = bench.load(cluster);
-            own = bench.backUpAndRestore(client, cluster.directory());
-            if (servers.contains("ostraka")) {
-                compare("Ostraka", bench.dumpAndRestore(client, cluster.directory()), own);
+        try (ProcessCluster mongodb = new ProcessCluster(Optional.of(bench.tools))) {
+            Path dump = mongodb.directory().resolve("dump");
+            Seconds own;
+            try (ProcessCluster ostraka = new ProcessCluster(Optional.empty())) {
+                MongoClient client = bench.load(ostraka);
+                own = bench.backUpAndRestore(client, ostraka.directory());
+                compare("mongodump from Ostraka", bench.dump(client, dump), own.backup());
             }
-        }
-        if (servers.contains("mongodb")) {
-            try (ProcessCluster cluster = new ProcessCluster(Optional.of(bench.tools))) {
-                compare("MongoDB", bench.dumpAndRestore(bench.load(cluster), cluster.directory()), own);
-            }
+            MongoClient client = mongodb.start(3, 1, "--wiredTigerCacheSizeGB", "1");
+            compare("mongorestore into MongoDB", bench.restore(client, dump), own.restore());
+            Directories.delete(dump);
+            ProcessCluster.admin(client, "{fsync: 1}");
+            mongodb.awaitIdle();
+            compare("mongodump from MongoDB", bench.dump(client, dump), own.backup());
         }
     }
 
-    private static void compare(String server, Seconds dump, Seconds own) {
-        System.out.printf(
-                Locale.ROOT,
-                "On %s: mongodump %.1f s (%.1f times as long), mongorestore %.1f s (%.1f times as long)%n",
-                server,
-                dump.backup(),
-                dump.backup() / own.backup(),
-                dump.restore(),
-                dump.restore() / own.restore());
+    private static void compare(String name, double seconds, double own) {
+        System.out.printf(Locale.ROOT, "%s: %.1f s, %.1f times as long%n", name, seconds, seconds / own);
     }
 
     private static MongoCollection<Document> collection(MongoClient client) {
@@ -80,7 +73,7 @@ public final class BackupBench {
 
     /** Loads 1 KB documents with a secondary index. Their text is drawn from 1,000 words of skewed frequency. */
     private MongoClient load(ProcessCluster cluster) throws IOException {
-        MongoClient client = cluster.start(3, 1);
+        MongoClient client = cluster.start(3, 1, "--wiredTigerCacheSizeGB", "1");
         shard(client);
         collection(client).createIndex(new Document("k", 1));
         Random random = new Random(1);
@@ -101,14 +94,7 @@ public final class BackupBench {
             collection(client).insertMany(documents, new InsertManyOptions().ordered(false));
         }
         ProcessCluster.admin(client, "{fsync: 1}");
-        // Waits up to two minutes for compactions to end.
-        for (int second = 0; second < 120; second++) {
-            long before = cluster.cpuNanos();
-            Clock.SYSTEM.pause(1_000_000_000);
-            if (cluster.cpuNanos() - before < 200_000_000) {
-                break;
-            }
-        }
+        cluster.awaitIdle();
         return client;
     }
 
@@ -116,6 +102,9 @@ public final class BackupBench {
         Path log = directory.resolve("tool.log");
         String archive = directory.resolve("archive").toString();
         List<String> backup = List.of(LAUNCHER, "backup", "--uri", uri(client), "--to", archive);
+        double network = time(
+                log, Stream.concat(backup.stream(), Stream.of("--network-only")).toList());
+        Directories.delete(Path.of(archive));
         double full = time(log, backup);
         Files.readAllLines(log).stream()
                 .filter(line -> line.startsWith("Copied"))
@@ -135,9 +124,10 @@ public final class BackupBench {
         double start = startRestored(log);
         System.out.printf(
                 Locale.ROOT,
-                "%d MB: backup %.1f s, repeated %.1f s; restore %.1f s, of which %.1f s to start the cluster%n",
+                "%d MB: backup %.1f s, through the router %.1f s, repeated %.1f s; restore %.1f s, of which %.1f s to start the cluster%n",
                 megabytes,
                 full,
+                network,
                 unchanged,
                 files + start,
                 start);
@@ -170,25 +160,32 @@ public final class BackupBench {
         }
     }
 
-    private Seconds dumpAndRestore(MongoClient client, Path directory) throws IOException {
-        Path log = directory.resolve("tool.log");
-        String dump = directory.resolve("dump").toString();
-        double dumped = time(
-                log,
-                List.of(tools.resolve("mongodump").toString(), "--uri", uri(client), "--db", "bench", "--out", dump));
-        collection(client).drop();
+    private double dump(MongoClient client, Path dump) throws IOException {
+        return time(
+                dump.resolveSibling("tool.log"),
+                List.of(
+                        tools.resolve("mongodump").toString(),
+                        "--uri",
+                        uri(client),
+                        "--db",
+                        "bench",
+                        "--out",
+                        dump.toString()));
+    }
+
+    private double restore(MongoClient client, Path dump) throws IOException {
         shard(client);
-        double restored = time(
-                log,
+        double seconds = time(
+                dump.resolveSibling("tool.log"),
                 List.of(
                         tools.resolve("mongorestore").toString(),
                         "--uri",
                         uri(client),
                         "--numInsertionWorkersPerCollection=4",
                         "--dir",
-                        dump));
+                        dump.toString()));
         checkCount(client);
-        return new Seconds(dumped, restored);
+        return seconds;
     }
 
     private void checkCount(MongoClient client) {

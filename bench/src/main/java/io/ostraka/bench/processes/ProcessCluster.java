@@ -2,6 +2,7 @@ package io.ostraka.bench.processes;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
+import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -150,5 +151,16 @@ public final class ProcessCluster implements AutoCloseable {
 
     public MongoClient configServer() {
         return clients.getFirst();
+    }
+
+    /** Waits up to two minutes for background work, such as compaction, to end. */
+    public void awaitIdle() {
+        for (int round = 0; round < 60; round++) {
+            long before = cpuNanos();
+            Clock.SYSTEM.pause(2_000_000_000);
+            if (cpuNanos() - before < 500_000_000) {
+                return;
+            }
+        }
     }
 }

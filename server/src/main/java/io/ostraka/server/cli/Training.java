@@ -20,8 +20,10 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
@@ -36,6 +38,8 @@ final class Training {
 
     private static final int CLIENTS = 4;
     private static final int DOCUMENTS = 1_000;
+    private static final int BATCH_EVERY = 48;
+    private static final int BATCH_SIZE = 100;
     private static final Duration CONNECTS = Duration.ofSeconds(5);
     private static final int HEADER_BYTES = 16;
     private static final int OP_MSG = 2013;
@@ -46,6 +50,7 @@ final class Training {
             "{find: 'plain', filter: {_id: %1$d}, limit: 1, singleBatch: true}",
             "{find: 'plain', filter: {_id: %1$d}, limit: 1, singleBatch: true}",
             "{find: 'plain', filter: {a: %1$d}}",
+            "{find: 'plain', filter: {a: {$in: [%1$d, 1, 2, 3]}}, limit: 1, singleBatch: true}",
             "{find: 'plain', filter: {a: {$gte: %1$d}}, sort: {a: 1}, limit: 20, projection: {b: 1}}",
             "{update: 'plain', updates: [{q: {_id: %1$d}, u: {$inc: {n: 1}, $set: {b: 'other'}}}]}",
             "{findAndModify: 'plain', query: {_id: %1$d}, update: {$push: {e: %1$d}}, new: true}",
@@ -85,6 +90,8 @@ final class Training {
             for (long round = 0; Clock.SYSTEM.nanos() < end; round++) {
                 if (round % REQUESTS.size() == 0) {
                     transfer(link, number, 2 * round, random);
+                } else if (round % BATCH_EVERY == 1) {
+                    batch(link, number, 2 * round);
                 }
                 String request = REQUESTS.get(random.nextInt(REQUESTS.size()));
                 BsonDocument command = BsonDocument.parse(String.format(
@@ -105,6 +112,35 @@ final class Training {
         }
         return command.append("lsid", new BsonDocument("id", new BsonBinary(new UUID(1, session))))
                 .append("$clusterTime", new BsonDocument("clusterTime", new BsonTimestamp(1, 1)));
+    }
+
+    private static void batch(Link link, int session, long number) throws IOException {
+        BsonArray documents = new BsonArray();
+        BsonArray updates = new BsonArray();
+        BsonDocument template = BsonDocument.parse("{b: 'text', at: {$date: 1}, c: [{d: 1, e: 'x'}]}");
+        BsonDocument increment = BsonDocument.parse("{$inc: {n: 1}}");
+        int first = DOCUMENTS + session * BATCH_SIZE;
+        for (int i = first; i < first + BATCH_SIZE; i++) {
+            BsonDocument key = new BsonDocument("_id", new BsonInt32(i)).append("a", new BsonInt32(i));
+            BsonDocument document = key.clone();
+            document.putAll(template);
+            documents.add(document);
+            if (i % 4 == 0) {
+                updates.add(new BsonDocument("q", key).append("u", increment));
+            }
+        }
+        ask(
+                link,
+                inSession(
+                        BsonDocument.parse("{insert: 'sharded', ordered: false, writeConcern: {w: 'majority'}}")
+                                .append("documents", documents),
+                        session,
+                        number));
+        ask(link, BsonDocument.parse("{update: 'sharded', ordered: false}").append("updates", updates));
+        ask(
+                link,
+                "{delete: 'sharded', deletes: [{q: {a: {$gte: " + first + ", $lt: " + (first + BATCH_SIZE)
+                        + "}}, limit: 0}]}");
     }
 
     private static void transfer(Link link, int session, long number, Random random) throws IOException {

@@ -168,10 +168,11 @@ public final class EmbeddedCluster implements AutoCloseable {
             for (EmbeddedSet shard : shards) {
                 joining.add(CompletableFuture.runAsync(() -> join(shard), threads));
             }
+            // A client that waits only for the port must find all shards.
+            await(joining);
             for (int i = 0; i < settings.routers(); i++) {
                 routers.add(RouterProcess.start(process(port(i)), config.connectionString()));
             }
-            await(joining);
         }
         faults.add(config);
         shards.forEach(faults::add);
