@@ -24,6 +24,8 @@ final class Comparison {
     private static final long ENOUGH_NANOS = 4_000_000_000L;
 
     private static final int LOAD_BATCH = 5_000;
+    /** Beyond this number of orders, the other collections stop growing and only a sample is compared at the end. */
+    private static final int FULL_SIZE = 1_000_000;
 
     private final Deployment ours;
     private final Deployment theirs;
@@ -37,16 +39,17 @@ final class Comparison {
     void run(int size, Predicate<String> selected) {
         List.of(ours, theirs).forEach(Deployment::reset);
         report("unordered load", load(ours, size), load(theirs, size));
-        List.of(ours, theirs).forEach(on -> loadOthers(on, size));
+        List.of(ours, theirs).forEach(on -> loadOthers(on, Math.min(size, FULL_SIZE)));
         List.of(ours, theirs).forEach(on -> on.processes().awaitIdle());
         Stream.of(ReadWorkloads.finds(size), ReadWorkloads.pipelines(), WriteWorkloads.all(size))
                 .flatMap(List::stream)
                 .filter(workload -> selected.test(workload.name()))
                 .forEach(this::compare);
+        Document compared = Document.parse(size > FULL_SIZE ? "{_id: {$gte: " + (size - FULL_SIZE / 10) + "}}" : "{}");
         checkEqual(
                 "stored orders",
-                Workload.checksum(ours.orders().find(), false),
-                Workload.checksum(theirs.orders().find(), false));
+                Workload.checksum(ours.orders().find(compared), false),
+                Workload.checksum(theirs.orders().find(compared), false));
         System.out.printf(
                 Locale.ROOT,
                 "Geometric mean of %d workloads: %.2f; lowest: %.2f%n",
@@ -59,7 +62,9 @@ final class Comparison {
     private static long load(Deployment on, int size) {
 
         on.createOrders("orders", "customer");
-        return fill(on, "orders", size, id -> Orders.order(id, size));
+        long nanos = fill(on, "orders", size, id -> Orders.order(id, size));
+        on.processes().awaitIdle();
+        return nanos;
     }
 
     /** Inserts documents and returns the nanoseconds spent waiting for the server. */

@@ -31,7 +31,7 @@ final class ConcurrentComparison {
         INSERT_100
     }
 
-    private record Result(double perSecond, double p99Millis) {}
+    private record Result(double perSecond, double p99Millis, double cpuMicros) {}
 
     private final Deployment on;
     private final int size;
@@ -81,16 +81,19 @@ final class ConcurrentComparison {
     private static void print(String name, Result ours, Result theirs) {
         System.out.printf(
                 Locale.ROOT,
-                "%-24s %7.0f/s against %7.0f/s %5.2f; p99 %6.1f against %6.1f ms%n",
+                "%-24s %7.0f/s against %7.0f/s %5.2f; p99 %6.1f against %6.1f ms; server CPU %.0f against %.0f us%n",
                 name,
                 ours.perSecond(),
                 theirs.perSecond(),
                 ours.perSecond() / theirs.perSecond(),
                 ours.p99Millis(),
-                theirs.p99Millis());
+                theirs.p99Millis(),
+                ours.cpuMicros(),
+                theirs.cpuMicros());
     }
 
     private Result measure(Action action, long millis) {
+        long cpu = on.processes().cpuNanos();
         long start = System.nanoTime();
         List<CompletableFuture<LongStream>> threads = seeds.splits(THREADS)
                 .map(random -> CompletableFuture.supplyAsync(
@@ -109,7 +112,10 @@ final class ConcurrentComparison {
         long[] times = threads.stream().flatMapToLong(CompletableFuture::join).toArray();
         double perSecond = times.length * 1e9 / (System.nanoTime() - start);
         Arrays.sort(times);
-        return new Result(perSecond, times[times.length * 99 / 100] / 1e6);
+        return new Result(
+                perSecond,
+                times[times.length * 99 / 100] / 1e6,
+                (on.processes().cpuNanos() - cpu) / 1e3 / times.length);
     }
 
     private void perform(Action action, RandomGenerator random) {

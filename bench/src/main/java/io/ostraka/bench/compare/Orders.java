@@ -1,11 +1,11 @@
 package io.ostraka.bench.compare;
 
+import io.ostraka.core.bson.RawBuilder;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bson.BsonDateTime;
 import org.bson.Document;
@@ -26,26 +26,36 @@ final class Orders {
     /** Returns an order of about 750 bytes, out of {@code total}. */
     static RawBsonDocument order(int id, int total) {
         SplittableRandom random = new SplittableRandom(id);
-        return raw(new Document("_id", id)
-                .append("customer", random.nextInt(total / PER_CUSTOMER))
-                .append("number", "N" + id)
-                .append("status", STATES.get(random.nextInt(STATES.size())))
-                .append("at", new BsonDateTime(EPOCH_MILLIS + id * 1_000L))
-                .append("total", random.nextInt(100_000))
-                .append(
-                        "address",
-                        new Document("city", "city" + random.nextInt(200)).append("street", words(random, 3)))
-                .append("tags", List.of("t" + random.nextInt(50), "t" + random.nextInt(50)))
-                .append(
-                        "items",
-                        IntStream.range(0, 1 + random.nextInt(7))
-                                .mapToObj(_ -> new Document("sku", random.nextInt(2_000))
-                                        .append("quantity", 1 + random.nextInt(5))
-                                        .append("price", random.nextInt(10_000))
-                                        .append("name", words(random, 2)))
-                                .toList())
-                .append("views", 0)
-                .append("note", words(random, 29)));
+        RawBuilder order = new RawBuilder(1_200)
+                .put("_id", id)
+                .put("customer", random.nextInt(total / PER_CUSTOMER))
+                .put("number", "N" + id)
+                .put("status", STATES.get(random.nextInt(STATES.size())))
+                .put("at", new BsonDateTime(EPOCH_MILLIS + id * 1_000L))
+                .put("total", random.nextInt(100_000));
+        order.openDocument("address")
+                .put("city", "city" + random.nextInt(200))
+                .put("street", words(random, 3))
+                .close();
+        order.openArray("tags")
+                .put("0", "t" + random.nextInt(50))
+                .put("1", "t" + random.nextInt(50))
+                .close();
+        order.openArray("items");
+        int items = 1 + random.nextInt(7);
+        for (int item = 0; item < items; item++) {
+            order.openDocument(Integer.toString(item))
+                    .put("sku", random.nextInt(2_000))
+                    .put("quantity", 1 + random.nextInt(5))
+                    .put("price", random.nextInt(10_000))
+                    .put("name", words(random, 2))
+                    .close();
+        }
+        return new RawBsonDocument(order.close()
+                .put("views", 0)
+                .put("note", words(random, 29))
+                .build()
+                .toByteArray());
     }
 
     static RawBsonDocument customer(int id) {
@@ -78,6 +88,10 @@ final class Orders {
     }
 
     private static String words(SplittableRandom random, int count) {
-        return random.ints(count, 0, 5_000).mapToObj(word -> "word" + word).collect(Collectors.joining(" "));
+        StringBuilder text = new StringBuilder(9 * count);
+        for (int i = 0; i < count; i++) {
+            text.append(i == 0 ? "word" : " word").append(random.nextInt(5_000));
+        }
+        return text.toString();
     }
 }
