@@ -59,6 +59,13 @@ public final class Splitter implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Splitter.class);
     private static final long CALL_MILLIS = 30_000;
+
+    /** Allowance for writes that an earlier check counted but that had not committed. */
+    private static final long IN_FLIGHT_BYTES = 8 << 20;
+
+    /** The second recheck, for slow commits, comes this many times later than the first. */
+    private static final int LATE_RECHECK_FACTOR = 20;
+
     /** Writes to the last chunk of which so many in a hundred go to its very end are a rising key. */
     private static final int RISING_PERCENT = 80;
 
@@ -103,6 +110,8 @@ public final class Splitter implements AutoCloseable {
     private final Map<ChunkId, Long> looked = new HashMap<>();
     /** Chunks to look at once more, and from when on: what was counted may not have been there yet. Only the splitter's thread. */
     private final Map<ChunkId, Long> again = new HashMap<>();
+
+    private final Map<ChunkId, Long> late = new HashMap<>();
 
     /** Tables with no unchecked chunk. They are immutable, so they need no further scan. Only the splitter's thread. */
     private Set<RoutingTable> settled = Set.of();
@@ -176,7 +185,8 @@ public final class Splitter implements AutoCloseable {
         Optional<ChunkId> next;
         while ((next = take(limits.lookMillis)).isPresent() || !isClosed()) {
             try {
-                lookAgain();
+                lookAgain(again);
+                lookAgain(late);
                 if (next.isPresent()) {
                     look(next.get());
                 } else {
@@ -196,9 +206,9 @@ public final class Splitter implements AutoCloseable {
         }
     }
 
-    private void lookAgain() {
+    private void lookAgain(Map<ChunkId, Long> times) {
         long now = clock.nanos();
-        again.entrySet().removeIf(each -> {
+        times.entrySet().removeIf(each -> {
             boolean due = now - each.getValue() >= 0;
             if (due) {
                 enqueue(each.getKey());
@@ -293,8 +303,10 @@ public final class Splitter implements AutoCloseable {
             long chunkBytes = known.get().chunkBytes();
             long bytes = split(table.get(), chunk, chunkBytes, writes != null && writes.isRising());
             // Writers tell of documents before they are there: the last ones of a burst are seen by the next look.
-            if (bytes < chunkBytes && writes != null && bytes + writes.bytes.get() >= chunkBytes) {
-                again.put(id, clock.nanos() + TimeUnit.MILLISECONDS.toNanos(limits.lookMillis));
+            if (bytes < chunkBytes && writes != null && bytes + writes.bytes.get() + IN_FLIGHT_BYTES >= chunkBytes) {
+                long delay = TimeUnit.MILLISECONDS.toNanos(limits.lookMillis);
+                again.put(id, clock.nanos() + delay);
+                late.put(id, clock.nanos() + LATE_RECHECK_FACTOR * delay);
             }
         }
         looked.put(id, chunk.version());
