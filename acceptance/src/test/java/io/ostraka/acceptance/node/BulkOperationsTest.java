@@ -108,6 +108,21 @@ class BulkOperationsTest {
     }
 
     @Test
+    void aCappedInsertMayRepeatAKeyThatItEvicted(SharedCluster shared) {
+        MongoDatabase database = shared.client().getDatabase("bulkOperations");
+        database.runCommand(Document.parse("{create: 'evicting', capped: true, size: 4096, max: 2}"));
+        Document reply = database.runCommand(Document.parse(
+                "{insert: 'evicting', documents: [{_id: 1}, {_id: 2}, {_id: 3}, {_id: 1}, {_id: 1}, {_id: 5}]}"));
+        assertThat(reply).containsEntry("n", 4);
+        assertThat(reply.getList("writeErrors", Document.class))
+                .extracting(error -> error.get("index"))
+                .containsExactly(4);
+        assertThat(database.getCollection("evicting").find())
+                .extracting(document -> document.get("_id"))
+                .containsExactly(3, 1);
+    }
+
+    @Test
     void countsAndSkipsCrossIndexRanges(SharedCluster shared) {
         MongoCollection<Document> collection = collection(shared.client(), "skipped", 2_100);
         Document key = Document.parse("{a: 1, u: 1}");

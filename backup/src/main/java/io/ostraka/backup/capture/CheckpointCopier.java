@@ -33,6 +33,7 @@ import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
@@ -86,7 +87,7 @@ final class CheckpointCopier {
                         file -> files.add(store(
                                 shard,
                                 file.getString("name").getValue(),
-                                file.getString("path").getValue(),
+                                file.getString("path", new BsonString("")).getValue(),
                                 file.getBinary("id").asUuid(),
                                 file.getNumber("size").longValue())));
             } catch (MongoException e) {

@@ -2,6 +2,7 @@ package io.ostraka.core.log;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.spi.LoggingEventBuilder;
@@ -24,7 +25,8 @@ public final class LogEvent {
         Matcher placeholders = PLACEHOLDER.matcher(template);
         int next = 0;
         while (placeholders.find()) {
-            event = event.addKeyValue(placeholders.group(1), values[next]).addArgument(values[next]);
+            Object value = values[next] instanceof BsonString text ? text.getValue() : values[next];
+            event = event.addKeyValue(placeholders.group(1), value).addArgument(value);
             next++;
         }
         if (next < values.length && values[next] instanceof Throwable cause) {

@@ -208,13 +208,20 @@ public final class Inserter {
                     while (evaluated < group.size()) {
                         Ready ready = group.get(evaluated);
                         DocumentOwnership placement = DocumentOwnership.of(now, collection, ready.shardKey);
-                        if (placement == DocumentOwnership.BLOCKED) {
+                        boolean blocked = placement == DocumentOwnership.BLOCKED;
+                        boolean failed =
+                                !blocked && !insert(changes, unique, now, ids.get(evaluated), ready, placement);
+                        // The earlier documents may evict the duplicate from a capped collection.
+                        if (blocked
+                                || (failed
+                                        && changes.records() > 0
+                                        && now.capped().isPresent())) {
                             next = ready.index;
                             errors.removeIf(error -> error.index() >= ready.index);
                             stopped = false;
                             break;
                         }
-                        if (!insert(changes, unique, now, ids.get(evaluated), ready, placement) && ordered) {
+                        if (failed && ordered) {
                             next = documents.size();
                             errors.removeIf(error -> error.index() > ready.index);
                             stopped = true;
