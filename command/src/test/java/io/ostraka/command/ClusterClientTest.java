@@ -10,10 +10,12 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.client.ClientLimits;
 import io.ostraka.wire.client.ClusterClient;
+import io.ostraka.wire.client.StartedCommand;
 import io.ostraka.wire.transport.Transport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
@@ -163,6 +165,47 @@ class ClusterClientTest {
             assertThat(client.run(echo.address(), "db", EchoServer.bson("{echo: 1}"), EchoServer.operation(5000)))
                     .as("the connection goes on")
                     .isNotNull();
+        }
+    }
+
+    /** Returns a started command. Each miss adds an exclusive connection in the background. */
+    private static StartedCommand start(ClusterClient client, EchoServer echo, String command) {
+        while (true) {
+            Optional<StartedCommand> started =
+                    client.start(echo.address(), "db", EchoServer.bson(command), EchoServer.operation(30_000));
+            if (started.isPresent()) {
+                return started.get();
+            }
+            Thread.onSpinWait();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"socket alone", "memory alone"})
+    void oneThreadKeepsSeveralCommandsInFlight(String which) throws Exception {
+        try (EchoServer echo = new EchoServer();
+                ClusterClient client = client(echo, which);
+                StartedCommand slow = start(client, echo, "{wait: 'x'}");
+                StartedCommand fast = start(client, echo, "{echo: 7}")) {
+            echo.entered.acquire();
+            assertThat(fast.succeedsWithin(TimeUnit.SECONDS.toNanos(30))).isTrue();
+            assertThat(slow.succeedsWithin(1)).isFalse();
+            assertThat(echo.gates.get("x").complete(EchoServer.bson("{n: 1}"))).isTrue();
+            assertThat(ClusterClient.checked(slow.finish())).isNotNull();
+            assertThat(fast.finish().get("you").asDocument().getInt32("echo").getValue())
+                    .isEqualTo(7);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"socket alone", "memory alone"})
+    void closingAStartedCommandCancelsIt(String which) throws Exception {
+        try (EchoServer echo = new EchoServer();
+                ClusterClient client = client(echo, which)) {
+            StartedCommand started = start(client, echo, "{wait: 'x'}");
+            echo.entered.acquire();
+            started.close();
+            assertThat(echo.left.tryAcquire(10, TimeUnit.SECONDS)).isTrue();
         }
     }
 

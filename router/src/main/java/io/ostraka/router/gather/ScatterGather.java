@@ -1,8 +1,7 @@
 package io.ostraka.router.gather;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.error.CommandException;
-import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.router.remote.Threads;
@@ -10,13 +9,13 @@ import io.ostraka.router.target.BroadcastMonitor;
 import io.ostraka.router.transaction.RoutedTransaction;
 import io.ostraka.router.transaction.RoutedTransactions;
 import io.ostraka.wire.replicaset.HedgedReads;
-import io.ostraka.wire.replicaset.ReplicaSetClient;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.Callable;
 
 /** Sends one request to each shard, all at once, and waits for all answers. */
 public final class ScatterGather {
+    private static final long PROMPT_REPLY_MILLIS = 10;
+
     private final Shards shards;
     private final Threads threads;
     private final RoutedTransactions transactions;
@@ -79,10 +78,29 @@ public final class ScatterGather {
         return answers;
     }
 
+    /**
+     * Sends small requests from the calling thread, which also reads the replies if all arrive promptly. That saves four
+     * thread wake-ups per shard. Slow and failed requests continue on threads of their own, so that they retry in parallel.
+     */
     private List<ShardAnswer> send(String database, List<ShardRequest> requests, Operation operation) {
-        return threads.all(requests.stream()
-                .<Callable<ShardAnswer>>map(request -> () -> one(database, request, operation))
-                .toList());
+        if (requests.size() == 1) {
+            return List.of(new ShardCall(shards, hedging, database, requests.getFirst(), operation).call());
+        }
+        List<ShardCall> calls = new ArrayList<>(requests.size());
+        try {
+            boolean prompt = true;
+            for (ShardRequest request : requests) {
+                calls.add(new ShardCall(shards, hedging, database, request, operation));
+                prompt &= calls.getLast().start();
+            }
+            Deadline wait = Deadline.in(operation.deadline().clock(), PROMPT_REPLY_MILLIS);
+            for (int i = 0; prompt && i < calls.size(); i++) {
+                prompt = !wait.hasPassed() && calls.get(i).succeedsWithin(wait.nanosLeft());
+            }
+            return prompt ? calls.stream().map(ShardCall::call).toList() : threads.all(List.copyOf(calls));
+        } finally {
+            calls.forEach(ShardCall::close);
+        }
     }
 
     /** The replies in the order of the requests; the first error is thrown, a stale one before others. */
@@ -98,27 +116,6 @@ public final class ScatterGather {
             if (answer instanceof ShardAnswer.Failed failed && StaleRetry.isStale(failed.error())) {
                 throw failed.error();
             }
-        }
-    }
-
-    private ShardAnswer one(String database, ShardRequest request, Operation operation) {
-        try {
-            ReplicaSetClient set = shards.get(request.shard(), operation);
-            if (request.read()) {
-
-                ReplicaSetClient.ReadReply answer =
-                        set.read(database, request.command(), request.sequences(), hedging, operation);
-                return new ShardAnswer.Done(request.shard(), answer.host().map(set::only), answer.reply());
-            }
-            RawDocument reply =
-                    set.run(database, request.command(), request.sequences(), request.repeatable(), operation);
-            return new ShardAnswer.Done(request.shard(), Optional.empty(), reply);
-        } catch (CommandException failed) {
-            if (failed.code() == ErrorCode.HOST_UNREACHABLE) {
-                shards.forget(request.shard());
-            }
-
-            return new ShardAnswer.Failed(request.shard(), failed);
         }
     }
 }

@@ -9,6 +9,7 @@ import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
 import org.bson.BsonDocument;
@@ -35,17 +36,19 @@ public final class Shards {
 
     /** @throws io.ostraka.core.error.CommandException 70 ShardNotFound */
     public ReplicaSetClient get(ShardId shard, Operation operation) {
-        if (shard.equals(ShardId.CONFIG) || shard.equals(CATALOG)) {
-            return config.set();
-        }
-        ReplicaSetClient found = known.get(shard);
-        if (found == null) {
-            found = refresh(operation).get(shard);
-        }
+        ReplicaSetClient found =
+                ifCached(shard).orElseGet(() -> refresh(operation).get(shard));
         if (found == null) {
             throw SHARD_NOT_FOUND.because("Shard %s not found", shard);
         }
         return found;
+    }
+
+    /** Returns a shard's client without contacting the config servers. */
+    public Optional<ReplicaSetClient> ifCached(ShardId shard) {
+        return shard.equals(ShardId.CONFIG) || shard.equals(CATALOG)
+                ? Optional.of(config.set())
+                : Optional.ofNullable(known.get(shard));
     }
 
     /** All shards, as the config servers know them now. */

@@ -62,6 +62,9 @@ public final class ClusterClient implements AutoCloseable {
     /** Covers the ordinary batch that a shard sends to a router. */
     private static final int UNREJECTED_REPLY_BYTES = 2 << 20;
 
+    /** Fits a socket's send buffer, so an unreachable process cannot delay the sender's other commands. */
+    private static final int NON_BLOCKING_SEND_BYTES = 8 << 10;
+
     private final WaitTimes waits = new WaitTimes();
     private final Parts parts;
     private final ReaderThreads readers;
@@ -106,10 +109,40 @@ public final class ClusterClient implements AutoCloseable {
             RawDocument command,
             Map<String, List<RawDocument>> sequences,
             Operation operation) {
+        return exchange(address, database, command, sequences, Optional.empty(), operation);
+    }
+
+    /**
+     * Sends a command without waiting for the reply. Returns empty, and sends nothing, unless the command is small and an
+     * exclusive connection is idle. The caller must close the result.
+     */
+    public Optional<StartedCommand> start(String address, String database, RawDocument command, Operation operation) {
+        if (command.size() > NON_BLOCKING_SEND_BYTES) {
+            return Optional.empty();
+        }
+        operation.checkAlive();
+        return sendExclusively(peer(address), body(database, command, operation), Map.of(), operation)
+                .map(request -> new StartedCommand(
+                        address,
+                        request,
+                        () -> checked(
+                                exchange(address, database, command, Map.of(), Optional.of(request), operation))));
+    }
+
+    private RawDocument exchange(
+            String address,
+            String database,
+            RawDocument command,
+            Map<String, List<RawDocument>> sequences,
+            Optional<ExclusiveRequest> started,
+            Operation operation) {
         long start = parts.clock().nanos();
-        while (true) {
+        for (boolean first = true; ; first = false) {
             @SuppressWarnings("UnusedVariable")
-            RawDocument reply = exchangeOnce(address, database, command, sequences, operation);
+            RawDocument reply = first && started.isPresent()
+                    ? started.get().reply()
+                    : exchangeOnce(address, database, command, sequences, operation);
+            heard(reply);
             int size = reply.size();
             if (reply.find(ClusterProtocol.NOT_ADMITTED) != null
                     && parts.clock().nanos() - start < RequestMemory.WAIT_TIMEOUT_NANOS) {
@@ -136,16 +169,21 @@ public final class ClusterClient implements AutoCloseable {
             Map<String, List<RawDocument>> sequences,
             Operation operation) {
         operation.checkAlive();
-        Deadline deadline = operation.deadline().atMost(parts.limits().answers().toMillis());
         Peer peer = peer(address);
-        RawDocument body = dressed(
+        RawDocument body = body(database, command, operation);
+        Optional<ExclusiveRequest> exclusive = sendExclusively(peer, body, sequences, operation);
+        return exclusive.isPresent()
+                ? exclusive.get().reply()
+                : among(peer, address, body, sequences, replyDeadline(operation), operation);
+    }
+
+    private RawDocument body(String database, RawDocument command, Operation operation) {
+        return dressed(
                 database, command, operation.deadline(), operation.client().user());
-        Optional<ExclusiveConnection> exclusive = waitsInKernel() ? peer.takeExclusive() : Optional.empty();
-        RawDocument reply = exclusive.isPresent()
-                ? alone(peer, exclusive.get(), body, sequences, deadline, operation)
-                : among(peer, address, body, sequences, deadline, operation);
-        heard(reply);
-        return reply;
+    }
+
+    private Deadline replyDeadline(Operation operation) {
+        return operation.deadline().atMost(parts.limits().answers().toMillis());
     }
 
     /**
@@ -156,28 +194,15 @@ public final class ClusterClient implements AutoCloseable {
         return !Thread.currentThread().isVirtual() && !ForkJoinTask.inForkJoinPool();
     }
 
-    private static RawDocument alone(
-            Peer peer,
-            ExclusiveConnection connection,
-            RawDocument body,
-            Map<String, List<RawDocument>> sequences,
-            Deadline deadline,
-            Operation operation) {
-        try {
-            return connection.exchange(body, sequences, deadline, new ExclusiveConnection.Patience() {
-                @Override
-                public void checkAlive() {
-                    operation.checkAlive();
-                }
-
-                @Override
-                public void silent() {
-                    peer.askForSignOfLife();
-                }
-            });
-        } finally {
-            peer.giveBack(connection);
+    private Optional<ExclusiveRequest> sendExclusively(
+            Peer peer, RawDocument body, Map<String, List<RawDocument>> sequences, Operation operation) {
+        Optional<ExclusiveConnection> idle = waitsInKernel() ? peer.takeExclusive() : Optional.empty();
+        if (idle.isEmpty()) {
+            return Optional.empty();
         }
+        ExclusiveRequest request = new ExclusiveRequest(peer, idle.get(), replyDeadline(operation), operation);
+        request.send(body, sequences);
+        return Optional.of(request);
     }
 
     private RawDocument among(
@@ -215,11 +240,15 @@ public final class ClusterClient implements AutoCloseable {
 
     /** The reply, or its error as an exception. */
     public static RawDocument checked(RawDocument reply) {
-        RawCursor ok = reply.find("ok");
-        if (ok != null && ok.isNumber() && ok.value().asNumber().doubleValue() == 1) {
+        if (isOk(reply)) {
             return reply;
         }
         throw CommandException.fromReply(reply.toBson());
+    }
+
+    static boolean isOk(RawDocument reply) {
+        RawCursor ok = reply.find("ok");
+        return ok != null && ok.isNumber() && ok.value().asNumber().doubleValue() == 1;
     }
 
     /** Whether a request that ended so was never sent, as no connection could be made: it has certainly not run. */

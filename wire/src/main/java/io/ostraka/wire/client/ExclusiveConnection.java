@@ -108,9 +108,32 @@ final class ExclusiveConnection {
      */
     RawDocument exchange(
             RawDocument body, Map<String, List<RawDocument>> sequences, Deadline deadline, Patience patience) {
+        send(body, sequences);
+        return receive(deadline, patience);
+    }
+
+    /** Sends a request. Throws HostUnreachable if the connection breaks. */
+    void send(RawDocument body, Map<String, List<RawDocument>> sequences) {
         try {
             waits = true;
             link.send(FrameEncoder.encode(new Message(++ids, 0, 0, body, sequences)));
+        } catch (IOException failed) {
+            throw broken(failed);
+        }
+    }
+
+    /** Returns whether the reply starts to arrive within a timeout. */
+    boolean replyArrives(long nanos) {
+        try {
+            return link.arrives(nanos);
+        } catch (IOException failed) {
+            throw broken(failed);
+        }
+    }
+
+    /** Waits for the reply to the request that was sent. It fails like {@link #exchange}. */
+    RawDocument receive(Deadline deadline, Patience patience) {
+        try {
             long silentFrom = clock.nanos();
             while (!link.arrives(Math.min(LOOK_NANOS, deadline.nanosLeft()))) {
                 patience.checkAlive();
@@ -125,9 +148,13 @@ final class ExclusiveConnection {
             }
             return answer();
         } catch (IOException failed) {
-            close();
-            throw HOST_UNREACHABLE.because("the connection to %s failed: %s", address, failed.getMessage());
+            throw broken(failed);
         }
+    }
+
+    private CommandException broken(IOException cause) {
+        close();
+        return HOST_UNREACHABLE.because("the connection to %s failed: %s", address, cause.getMessage());
     }
 
     private void checkBeside() throws IOException {

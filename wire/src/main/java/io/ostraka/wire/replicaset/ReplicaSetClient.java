@@ -10,6 +10,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.wire.client.ClusterClient;
+import io.ostraka.wire.client.StartedCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Runs commands on one replica set, following elections and membership changes. Thread-safe. */
 @NullMarked
@@ -95,14 +97,43 @@ public final class ReplicaSetClient {
             Map<String, List<RawDocument>> sequences,
             RetryPolicy policy,
             Operation operation) {
+        return run(database, command, sequences, policy, null, operation);
+    }
+
+    /**
+     * Sends a command to the primary without waiting, if that is possible and the read preference selects the primary.
+     * The caller passes the result to {@link #finish} and closes it.
+     */
+    public Optional<StartedCommand> start(String database, RawDocument command, Operation operation) {
+        return ReadPreference.of(operation).isPresent()
+                ? Optional.empty()
+                : client.start(primaryFirst().getFirst(), database, command, operation);
+    }
+
+    /** Waits for a started command, and retries it on other members as {@link #run} would. */
+    public RawDocument finish(
+            StartedCommand started, String database, RawDocument command, boolean idempotent, Operation operation) {
+        RetryPolicy policy = idempotent ? RetryPolicy.IDEMPOTENT : RetryPolicy.AT_MOST_ONCE;
+        return run(database, command, Map.of(), policy, started, operation);
+    }
+
+    private RawDocument run(
+            String database,
+            RawDocument command,
+            Map<String, List<RawDocument>> sequences,
+            RetryPolicy policy,
+            @Nullable StartedCommand firstAttempt,
+            Operation operation) {
         Clock clock = operation.deadline().clock();
         long searchStart = clock.nanos();
-        while (true) {
+        for (StartedCommand started = firstAttempt; ; started = null) {
             List<CommandException> errors = new ArrayList<>();
-            for (String member : primaryFirst()) {
+            for (String member : started == null ? primaryFirst() : startingWith(started.address())) {
                 long sent = clock.nanos();
                 try {
-                    RawDocument reply = client.run(member, database, command, sequences, operation);
+                    RawDocument reply = started != null && errors.isEmpty()
+                            ? started.finish()
+                            : client.run(member, database, command, sequences, operation);
                     primary = member;
                     return reply;
                 } catch (CommandException error) {
@@ -232,7 +263,11 @@ public final class ReplicaSetClient {
         if (known.indexOf(first) <= 0) {
             return known;
         }
-        List<String> order = new ArrayList<>(known);
+        return startingWith(first);
+    }
+
+    private List<String> startingWith(String first) {
+        List<String> order = new ArrayList<>(hosts);
         order.remove(first);
         order.addFirst(first);
         return order;

@@ -1,0 +1,89 @@
+package io.ostraka.router.gather;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.router.remote.Shards;
+import io.ostraka.wire.client.StartedCommand;
+import io.ostraka.wire.replicaset.HedgedReads;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.NullMarked;
+
+/** Runs one request on its shard. Single-use, by one thread at a time. */
+@NullMarked
+final class ShardCall implements Callable<ShardAnswer>, AutoCloseable {
+    private record Started(ReplicaSetClient shard, StartedCommand command) {}
+
+    private final Shards shards;
+    private final HedgedReads hedging;
+    private final String database;
+    private final ShardRequest request;
+    private final Operation operation;
+    private Optional<Started> started = Optional.empty();
+
+    ShardCall(Shards shards, HedgedReads hedging, String database, ShardRequest request, Operation operation) {
+        this.shards = shards;
+        this.hedging = hedging;
+        this.database = database;
+        this.request = request;
+        this.operation = operation;
+    }
+
+    /** Sends the request now if that cannot block, and returns whether it was sent. Otherwise {@link #call} sends it. */
+    boolean start() {
+        try {
+            started = shards.ifCached(request.shard())
+                    .filter(_ -> request.sequences().isEmpty())
+                    .flatMap(shard -> shard.start(database, request.command(), operation)
+                            .map(command -> new Started(shard, command)));
+            return started.isPresent();
+        } catch (CommandException reportedByCall) {
+            return false;
+        }
+    }
+
+    /** Returns whether a started request gets a successful reply within a timeout. */
+    boolean succeedsWithin(long nanos) {
+        return started.isPresent() && started.get().command().succeedsWithin(nanos);
+    }
+
+    @Override
+    public ShardAnswer call() {
+        try {
+            return started.isPresent() ? finish(started.get()) : run(shards.get(request.shard(), operation));
+        } catch (CommandException failed) {
+            if (failed.code() == ErrorCode.HOST_UNREACHABLE) {
+                shards.forget(request.shard());
+            }
+            return new ShardAnswer.Failed(request.shard(), failed);
+        }
+    }
+
+    private ShardAnswer finish(Started sent) {
+        boolean idempotent = request.read() || request.repeatable();
+        return fromPrimary(sent.shard().finish(sent.command(), database, request.command(), idempotent, operation));
+    }
+
+    private ShardAnswer run(ReplicaSetClient shard) {
+        if (!request.read()) {
+            return fromPrimary(
+                    shard.run(database, request.command(), request.sequences(), request.repeatable(), operation));
+        }
+        ReplicaSetClient.ReadReply read =
+                shard.read(database, request.command(), request.sequences(), hedging, operation);
+        return new ShardAnswer.Done(request.shard(), read.host().map(shard::only), read.reply());
+    }
+
+    private ShardAnswer fromPrimary(RawDocument reply) {
+        return new ShardAnswer.Done(request.shard(), Optional.empty(), reply);
+    }
+
+    /** Cancels a request that was started but never called. */
+    @Override
+    public void close() {
+        started.ifPresent(sent -> sent.command().close());
+    }
+}
