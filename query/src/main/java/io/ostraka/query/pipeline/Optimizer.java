@@ -10,16 +10,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /** Moves filters, limits and projections towards the start of a pipeline, where indexes and shard targeting can use them. */
 @NullMarked
 final class Optimizer {
+    private static final Set<String> COMPARING_OPERATORS =
+            Set.of("$and", "$or", "$not", "$eq", "$ne", "$gt", "$gte", "$lt", "$lte");
+    private static final Pattern SYSTEM_VARIABLE = Pattern.compile("\\$\\$[A-Z]");
+
+    private record Placed(int position, BsonDocument condition) {}
+
     private Optimizer() {}
 
     static List<Stage> optimize(List<Stage> stages, Variables variables) {
@@ -44,11 +52,13 @@ final class Optimizer {
     /** Places each condition of a match as early as it can run. */
     private static void addMatch(List<Stage> stages, Stage.Match match, Variables variables) {
         NavigableMap<Integer, BsonArray> byPosition = new TreeMap<>();
-        conditions(match.source())
-                .forEach(condition -> byPosition
-                        .computeIfAbsent(position(stages, condition), _ -> new BsonArray())
-                        .add(condition));
-        if (byPosition.size() <= 1) {
+        boolean renamed = false;
+        for (BsonDocument condition : conditions(match.source()).toList()) {
+            Placed placed = place(stages, condition);
+            byPosition.computeIfAbsent(placed.position(), _ -> new BsonArray()).add(placed.condition());
+            renamed |= !placed.condition().equals(condition);
+        }
+        if (byPosition.size() <= 1 && !renamed) {
             stages.add(byPosition.isEmpty() ? stages.size() : byPosition.firstKey(), match);
             return;
         }
@@ -72,26 +82,54 @@ final class Optimizer {
                         : Stream.of(new BsonDocument(field.getKey(), field.getValue())));
     }
 
-    private static int position(List<Stage> stages, BsonDocument condition) {
+    private static Placed place(List<Stage> stages, BsonDocument condition) {
         // An expression can fail on a document that an earlier stage or condition would have removed.
-        Optional<Set<String>> fields = hasExpression(condition) ? Optional.empty() : Dependencies.ofMatch(condition);
-        if (fields.isEmpty()) {
-            return stages.size();
+        int position = stages.size();
+        BsonDocument moved = condition;
+        for (boolean movable = position > 0 && !canFail(condition); movable && position > 0; ) {
+            Optional<BsonDocument> earlier = before(stages.get(position - 1), moved);
+            movable = earlier.isPresent();
+            if (movable) {
+                moved = earlier.get();
+                position--;
+            }
         }
-        int position = earliest(
-                stages,
-                stage -> fields.get().stream().allMatch(field -> preserves(stage, field))
-                        && !fields.get().isEmpty());
         while (position < stages.size() && stages.get(position) instanceof Stage.Match) {
             position++;
         }
-        return position;
+        return new Placed(position, moved);
     }
 
-    private static boolean hasExpression(BsonValue value) {
-        return value instanceof BsonDocument document
-                ? document.containsKey("$expr") || document.values().stream().anyMatch(Optimizer::hasExpression)
-                : value.isArray() && value.asArray().stream().anyMatch(Optimizer::hasExpression);
+    /** Returns the condition that gives the same result before a stage, if there is one. */
+    private static Optional<BsonDocument> before(Stage stage, BsonDocument condition) {
+        return Dependencies.ofMatch(condition)
+                .filter(fields -> !fields.isEmpty())
+                .flatMap(fields -> fields.stream().allMatch(field -> preserves(stage, field))
+                        ? Optional.of(condition)
+                        : ConditionRenamer.before(stage, condition));
+    }
+
+    private static boolean canFail(BsonValue condition) {
+        return condition instanceof BsonDocument document
+                ? document.entrySet().stream()
+                        .anyMatch(field -> field.getKey().equals("$expr")
+                                ? !onlyCompares(field.getValue())
+                                : canFail(field.getValue()))
+                : condition.isArray() && condition.asArray().stream().anyMatch(Optimizer::canFail);
+    }
+
+    private static boolean onlyCompares(BsonValue expression) {
+        if (expression instanceof BsonDocument call) {
+            return call.size() == 1
+                    && COMPARING_OPERATORS.contains(call.getFirstKey())
+                    && onlyCompares(call.get(call.getFirstKey()));
+        }
+        if (expression instanceof BsonArray arguments) {
+            return arguments.stream().allMatch(Optimizer::onlyCompares);
+        }
+        // System variables, which are in upper case, can be unavailable.
+        return !(expression instanceof BsonString text
+                && SYSTEM_VARIABLE.matcher(text.getValue()).lookingAt());
     }
 
     private static int earliest(List<Stage> stages, Predicate<Stage> passable) {

@@ -13,6 +13,7 @@ import org.bson.BsonArray;
 import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OptimizerTest {
@@ -20,12 +21,15 @@ class OptimizerTest {
             new RunContext(0, new BsonTimestamp(), () -> {}, new Random(1), QueryLimits.DEFAULT);
     private static final List<RawDocument> DOCUMENTS = parse("""
         {_id: 1, a: 1, b: [1, 2], c: {d: 1}}, {_id: 2, a: 2, b: [], c: [{d: 2}, {d: 1}]}, {_id: 3, b: 2},
-        {_id: 4, c: 1, a: [1, 3], b: null}, {_id: 5, a: 1, b: [3, 1], c: {e: 2}}
+        {_id: 6, a: 1.0, c: [{d: [2]}]}, {_id: 7, a: null}, {_id: 4, c: 1, a: [1, 3], b: null}, {_id: 5, a: 1, b: [3, 1], c: {e: 2}}
         """);
     private static final List<RawDocument> STAGES = parse("""
         {$match: {a: 1}}, {$match: {b: 1, _id: {$gt: 1}}}, {$match: {'c.d': 1}}, {$match: {a: null}},
         {$match: {$or: [{a: 2}, {b: 2}]}}, {$match: {$expr: {$eq: ['$a', '$b']}}}, {$match: {}},
         {$match: {$and: [{_id: {$lt: 5}}, {c: {$exists: true}}]}}, {$match: {$jsonSchema: {required: ['a']}}},
+        {$match: {_id: 1}}, {$match: {'_id.a': {$in: [1, 3]}}}, {$match: {_id: null}}, {$match: {'_id.d': {$gte: 2}}},
+        {$match: {_id: {$type: 'int'}}}, {$match: {$nor: [{a: 1, b: 2}, {'a.d': 2}]}}, {$match: {'_id.a': null}},
+        {$group: {_id: {a: '$a', d: '$c.d'}, b: {$sum: 1}}}, {$set: {a: '$c', c: '$a'}}, {$set: {a: '$c.d'}},
         {$project: {a: 1}}, {$project: {_id: 0, b: 1, 'c.d': 1}}, {$project: {a: '$b'}}, {$unset: 'a'}, {$unset: '_id'},
         {$set: {a: '$b'}}, {$set: {'c.d': 1}}, {$set: {b: '$$ROOT'}}, {$project: {a: {$getField: 'c'}}},
         {$unwind: '$b'}, {$unwind: {path: '$c', includeArrayIndex: 'a', preserveNullAndEmptyArrays: true}},
@@ -65,6 +69,24 @@ class OptimizerTest {
                         .pushdown()
                         .filter())
                 .isEqualTo(Pipeline.parse(parse("{$match: {k: 5}}")).pushdown().filter());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        {$project: {z: '$k'}}, {$match: {'z.y': 5}}                      | {'k.y': 5}
+        {$set: {y: '$k'}}, {$set: {z: '$y'}}, {$match: {z: {$ne: null}}} | {k: {$ne: null}}
+        {$group: {_id: '$k'}}, {$match: {_id: {$in: [5, 'x']}}}          | {k: {$in: [5, 'x']}}
+        {$group: {_id: {y: '$j', z: '$k'}}}, {$match: {'_id.z': 5}}      | {k: 5}
+        {$project: {k: 1}}, {$match: {$expr: {$eq: ['$k', 5]}}}          | {$expr: {$eq: ['$k', 5]}}
+        {$project: {k: 1}}, {$match: {$expr: {$divide: [1, '$k']}}}      | {}
+        {$group: {_id: '$k'}}, {$match: {_id: {$type: 'int'}}}           | {}
+        {$project: {z: '$k.y'}}, {$match: {z: 5}}                        | {}
+        """)
+    void onlyEquivalentConditionsPassRenamesAndGroups(String stages, String filter) {
+        assertThat(Pipeline.optimized(parse(stages), Variables.NONE).pushdown().filter())
+                .isEqualTo(Pipeline.parse(parse("{$match: " + filter + "}"))
+                        .pushdown()
+                        .filter());
     }
 
     private static List<RawDocument> run(Pipeline pipeline) {
