@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
@@ -49,9 +50,6 @@ public final class ReshardWriter {
 
     /** A change received from the donor. */
     public sealed interface Copied {
-        /** A cloned document, which arrives exactly once. */
-        record Listed(RawDocument document) implements Copied {}
-
         /** Inserts or replaces a document. */
         record Put(RawDocument document) implements Copied {}
 
@@ -75,8 +73,20 @@ public final class ReshardWriter {
         this.stream = stream;
     }
 
+    /**
+     * Inserts cloned documents, each of which arrives exactly once, and stores the progress document, in one proposal. It
+     * does not look for equal {@code _id}s: the caller scans the index once when cloning has finished.
+     */
+    public Written insertCloned(List<RawDocument> documents, RawDocument progress, Operation operation) {
+        return write(batch -> documents.forEach(batch::insertCloned), progress, operation);
+    }
+
     /** Applies the donor's changes in order and stores the progress document, in one proposal. */
     public Written apply(List<Copied> changes, RawDocument progress, Operation operation) {
+        return write(batch -> changes.forEach(batch::take), progress, operation);
+    }
+
+    private Written write(Consumer<Batch> evaluation, RawDocument progress, Operation operation) {
         if (parts.views().catalog().find(stream.progress).isEmpty()) {
             var _ = new CollectionWriter(parts).createImplicitly(stream.progress, operation);
         }
@@ -87,7 +97,7 @@ public final class ReshardWriter {
         try (View view = parts.views().open()) {
             Batch batch = new Batch(view);
             try (KeyLookup _ = batch.equalIds) {
-                changes.forEach(batch::take);
+                evaluation.accept(batch);
             }
             batch.store(term, progress);
             proposed = true;
@@ -153,8 +163,7 @@ public final class ReshardWriter {
 
         void take(Copied copied) {
             switch (copied) {
-                case Copied.Listed(var document) -> put(document, true);
-                case Copied.Put(var document) -> put(document, false);
+                case Copied.Put(var document) -> put(document);
                 case Copied.Gone(var id) -> gone(id);
             }
         }
@@ -163,14 +172,16 @@ public final class ReshardWriter {
             return now.computeIfAbsent(id, asked -> view.document(target, asked).orElseThrow());
         }
 
-        private void put(RawDocument document, boolean listed) {
+        void insertCloned(RawDocument document) {
+            changes.copy(target, next(view, target), document, parts.indexer().keys(target, document));
+            inserted++;
+        }
+
+        private void put(RawDocument document) {
             List<DocumentKeys> keys = parts.indexer().keys(target, document);
             KeyString id = keys.getFirst().keys().iterator().next();
             List<RecordId> had = here.computeIfAbsent(id, _ -> find(id, document.get("_id")));
-            if (had.isEmpty() || listed) {
-                if (!had.isEmpty()) {
-                    shared.add(document.get("_id")); // Or the first was deleted, and its oplog entry will follow.
-                }
+            if (had.isEmpty()) {
                 RecordId fresh = next(view, target);
                 changes.copy(target, fresh, document, keys);
                 had.add(fresh);

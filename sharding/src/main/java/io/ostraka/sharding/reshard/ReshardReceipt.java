@@ -104,14 +104,14 @@ final class ReshardReceipt implements ReshardStream.Owner {
     }
 
     /**
-     * Finds the {@code _id}s that are here twice when all pages are. Streams of pages do not see each other, nor what one before
-     * them has seen; who writes rows sees all pages, and all other rows.
+     * Finds the {@code _id}s that occur twice once cloning has finished. Cloning does not check for them, while applying oplog
+     * entries does.
      */
     private void look() {
         Operation looking = Operation.ofProcess("reshardCollection", "admin", Deadline.never(parts.clock()));
         boolean cloned = looking.await(
                 bell, () -> stopped || streams.stream().allMatch(ReshardStream::isCloned), looking.deadline());
-        if (cloned && !stopped && (streams.size() > 1 || streams.getFirst().isResumed())) {
+        if (cloned && !stopped) {
             findShared();
         }
         boolean unused = looked.complete(null);

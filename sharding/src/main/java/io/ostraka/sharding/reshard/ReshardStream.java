@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
-import java.util.function.Function;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -67,7 +66,7 @@ final class ReshardStream implements Runnable {
     private final ReshardWriter copies;
     private final CopyCounts counts = new CopyCounts();
     private final Pause pause;
-    private final boolean resumed;
+
     private BsonDocument progress;
     /** Where the copy of session records is; each stream begins anew, since it may be done twice. */
     private Optional<BsonBinary> sessionsAfter = Optional.empty();
@@ -95,7 +94,6 @@ final class ReshardStream implements Runnable {
                         place,
                         request.donors().size()));
         progress = stored();
-        resumed = progress.containsKey("after");
     }
 
     private BsonDocument stored() {
@@ -119,11 +117,6 @@ final class ReshardStream implements Runnable {
     /** The cluster time of the donor up to which everything is here; -1 while pages are missing. */
     long upTo() {
         return upTo;
-    }
-
-    /** Whether another stream has begun to copy. */
-    boolean isResumed() {
-        return resumed;
     }
 
     /** Whether all pages are here. */
@@ -206,7 +199,10 @@ final class ReshardStream implements Runnable {
             next.put("after", reply.get("after"));
         }
         next.put("cloned", reply.get("done"));
-        counts.page(apply(changes(reply, ReshardWriter.Copied.Listed::new), next), reply.size());
+        ReshardWriter.Written written =
+                copies.insertCloned(documents(reply), RawDocument.of(next), parts.operation("reshardCollection"));
+        progress = next;
+        counts.page(written, reply.size());
         if (reply.get("busy").asBoolean().getValue() || parts.load().isBusy()) {
             parts.load().rest(began);
         }
@@ -216,7 +212,7 @@ final class ReshardStream implements Runnable {
         RawDocument reply = ask(new ReshardRowsRequest(
                         request.plan().id(), self, progress.getInt64("upTo").getValue())
                 .toBson());
-        List<ReshardWriter.Copied> changes = changes(reply, ReshardWriter.Copied.Put::new);
+        List<ReshardWriter.Copied> changes = changes(reply);
         // Before the rows: with them their place is stored, and they are not asked for again.
         SessionIntake.merge(parts, reply, Optional.of(request.plan().newUuid()));
         BsonDocument next = progress.clone();
@@ -247,8 +243,15 @@ final class ReshardStream implements Runnable {
         return written;
     }
 
-    private static List<ReshardWriter.Copied> changes(
-            RawDocument reply, Function<RawDocument, ReshardWriter.Copied> put) {
+    private static List<RawDocument> documents(RawDocument page) {
+        List<RawDocument> documents = new ArrayList<>();
+        for (RawCursor each = page.find("docs").document().cursor(); each.next(); ) {
+            documents.add(each.document().find("d").document());
+        }
+        return documents;
+    }
+
+    private static List<ReshardWriter.Copied> changes(RawDocument reply) {
         List<ReshardWriter.Copied> changes = new ArrayList<>();
         RawCursor each = reply.find("docs").document().cursor();
         while (each.next()) {
@@ -256,7 +259,7 @@ final class ReshardStream implements Runnable {
             changes.add(
                     document == null
                             ? new ReshardWriter.Copied.Gone(each.document().get("i"))
-                            : put.apply(document.document()));
+                            : new ReshardWriter.Copied.Put(document.document()));
         }
         return changes;
     }
