@@ -10,6 +10,8 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -97,11 +99,13 @@ public final class DataFolder implements AutoCloseable {
             return updated;
         }
         try (Stream<Path> files = Files.list(path)) {
-            if (files.anyMatch(file -> !VOLUME_FILES.contains(file.getFileName().toString())
-                    && !file.getFileName().toString().startsWith("ostraka."))) {
-                throw new FolderRefused(
-                        "The directory " + path
-                                + " holds files of another program, or its ostraka.stamp is missing. Choose an empty directory.");
+            Optional<String> foreign = files.map(file -> file.getFileName().toString())
+                    .filter(name -> !VOLUME_FILES.contains(name) && !name.startsWith("ostraka."))
+                    .min(Comparator.naturalOrder());
+            if (foreign.isPresent()) {
+                throw new FolderRefused("The directory " + path
+                        + " holds files of another program, or its ostraka.stamp is missing. It contains '"
+                        + foreign.get() + "'. Choose an empty directory.");
             }
         }
         Stamp made = fresh.get();
