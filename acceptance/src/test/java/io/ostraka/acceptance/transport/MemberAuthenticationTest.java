@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -140,6 +141,53 @@ class MemberAuthenticationTest {
             assertThat(silent.receive()).isNull();
             assertThat(exchange(monitor, frame("hello", 0))).containsKey("ok");
         }
+    }
+
+    @Test
+    void unauthenticatedConnectionsCannotFillTheServer() throws Exception {
+        String key = keyFlag(directory, "sharedKey");
+        List<Link> links = new ArrayList<>();
+        try (var server = new TransportServer(key, Clock.SYSTEM, ServerLimits.DEFAULT.withMaxConnections(6))) {
+            Link user = open(server, "login", links);
+            Link monitor = open(server, "hello", links);
+            Link silent = open(server, "hello", links);
+            for (int i = 0; i < 20; i++) {
+                open(server, "hello", links);
+                assertThat(exchange(monitor, frame("hello", 0))).containsKey("ok");
+            }
+            assertThat(silent.receive()).isNull();
+            await(() -> server.connections() == 6);
+            assertThat(server.acceptsMember(key)).isTrue();
+            await(() -> server.connections() == 5);
+
+            open(server, "login", links);
+            open(server, "login", links);
+            // Three users and three unauthenticated connections: neither side is evicted.
+            assertThatThrownBy(() -> open(server, "login", links)).isInstanceOf(IOException.class);
+            assertThat(exchange(user, frame("ping", 0))).containsKey("ok");
+            assertThat(exchange(monitor, frame("hello", 0))).containsKey("ok");
+        } finally {
+            links.forEach(Link::close);
+        }
+    }
+
+    @Test
+    void aServerWithoutAccessControlEvictsNoConnection() throws Exception {
+        List<Link> links = new ArrayList<>();
+        try (var server = new TransportServer("", Clock.SYSTEM, ServerLimits.DEFAULT.withMaxConnections(1))) {
+            Link first = open(server, "hello", links);
+            assertThatThrownBy(() -> open(server, "hello", links)).isInstanceOf(IOException.class);
+            assertThat(exchange(first, frame("hello", 0))).containsKey("ok");
+        } finally {
+            links.forEach(Link::close);
+        }
+    }
+
+    private static Link open(TransportServer server, String command, List<Link> links) throws IOException {
+        Link link = server.connect("");
+        links.add(link);
+        assertThat(exchange(link, frame(command, 0))).containsKey("ok");
+        return link;
     }
 
     @ParameterizedTest

@@ -51,6 +51,10 @@ final class TransportServer implements AutoCloseable {
     }
 
     TransportServer(String flags, Clock clock) throws IOException {
+        this(flags, clock, ServerLimits.DEFAULT);
+    }
+
+    TransportServer(String flags, Clock clock, ServerLimits limits) throws IOException {
         security = load(flags);
         server = new WireServer(new WireServer.Parts(
                 (message, client, _) -> echo(message, client),
@@ -59,7 +63,7 @@ final class TransportServer implements AutoCloseable {
                 Optional.of(security.key().orElse(ClusterKey.OPEN)),
                 clock,
                 Ids.system(),
-                ServerLimits.DEFAULT));
+                limits));
         Acceptor acceptor = new Sockets(FrameBounds.DEFAULT, clock, security.tls()).listen("127.0.0.1", 0);
         port = acceptor.port();
         server.serve(acceptor);

@@ -101,6 +101,15 @@ final class ServerConnection {
         return since != 0 && server.nanos() - since > nanos && link.isAbandoned();
     }
 
+    /** Whether the server requires authentication and this connection has none. */
+    boolean lacksAuthentication() {
+        return limits.applyTo(client);
+    }
+
+    long lastUnauthenticatedActivity() {
+        return limits.lastActivity();
+    }
+
     boolean timedOutUnauthenticated() {
         return limits.hasTimedOut(link, client);
     }

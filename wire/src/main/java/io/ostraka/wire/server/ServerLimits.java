@@ -6,7 +6,8 @@ import java.time.Duration;
 /**
  * Bounds of a server.
  *
- * @param maxConnections clients' connections at once; more are closed as they arrive
+ * @param maxConnections clients' connections at once; more are closed as they arrive, unless
+ *     {@link ConnectionSlots} evicts an unauthenticated one
  * @param platformConnections connections at once that are read by platform threads; those that come after them are read by
  *     virtual ones
  * @param perClusterConnection requests at once on one connection of our own processes

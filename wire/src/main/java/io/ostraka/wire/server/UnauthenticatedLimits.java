@@ -25,15 +25,22 @@ final class UnauthenticatedLimits {
     private final boolean enforced;
     private final Clock clock;
     private volatile long idleSince;
+    private volatile long lastActivity;
     private volatile boolean receivedAny;
 
     UnauthenticatedLimits(boolean enforced, Clock clock) {
         this.enforced = enforced;
         this.clock = clock;
         idleSince = clock.nanos() | 1;
+        lastActivity = clock.nanos();
     }
 
-    private boolean applyTo(Client client) {
+    /** Returns when the connection was accepted, or when it last sent a request without being authenticated. */
+    long lastActivity() {
+        return lastActivity;
+    }
+
+    boolean applyTo(Client client) {
         return enforced && !client.ofCluster() && !client.connection().isAuthenticated();
     }
 
@@ -47,6 +54,7 @@ final class UnauthenticatedLimits {
         }
         Optional<Incoming> incoming = request.read(link, MAX_MESSAGE_BYTES);
         idleSince = 0;
+        lastActivity = clock.nanos();
         receivedAny = true;
         return incoming;
     }

@@ -56,6 +56,7 @@ public final class WireServer implements AutoCloseable {
 
     private final Parts parts;
     private final NetworkCounters counters;
+    private final ConnectionSlots slots;
     private final Map<Long, ServerConnection> connections = new ConcurrentHashMap<>();
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
     private final ReaderThreads readers;
@@ -74,6 +75,7 @@ public final class WireServer implements AutoCloseable {
     public WireServer(Parts parts) {
         this.parts = parts;
         this.counters = new NetworkCounters(parts.limits().maxConnections());
+        this.slots = new ConnectionSlots(parts.limits().maxConnections());
         this.readers = new ReaderThreads(parts.limits().platformConnections());
         startVital("reaper", this::reap);
     }
@@ -203,7 +205,14 @@ public final class WireServer implements AutoCloseable {
     }
 
     private void admit(Link link) {
-        if (counters.current() >= parts.limits().maxConnections() || isClosing()) {
+        if (slots.isFull() && requiresAuthentication()) {
+            for (ServerConnection evicted : slots.evict(nanos())) {
+                log(20_000_253, "Closing an unauthenticated connection because there are too many", evicted);
+                evicted.link().close();
+                endOperations(evicted);
+            }
+        }
+        if (slots.isFull() || isClosing()) {
             counters.reject();
             link.close();
             LOG.atInfo()
@@ -216,6 +225,7 @@ public final class WireServer implements AutoCloseable {
         Optional<ClusterHandshake> handshake = parts.clusterKey().map(key -> new ClusterHandshake(key, parts.ids()));
         ServerConnection connection = new ServerConnection(
                 this, link, number, handshake, parts.limits().perClusterConnection());
+        slots.take(connection);
         connections.put(number, connection);
         log(22943, "Connection accepted", connection);
         String name = "conn" + number;
@@ -223,6 +233,7 @@ public final class WireServer implements AutoCloseable {
             try {
                 connection.serve();
             } finally {
+                slots.release(connection);
                 connections.remove(number);
                 counters.closed();
                 endOperations(connection);
