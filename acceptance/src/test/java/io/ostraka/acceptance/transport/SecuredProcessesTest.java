@@ -5,6 +5,7 @@ import static io.ostraka.acceptance.transport.TestAuthority.APPLICATION;
 import static io.ostraka.acceptance.transport.TestAuthority.MEMBER;
 import static io.ostraka.acceptance.transport.TransportServer.keyFlag;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
@@ -13,6 +14,7 @@ import com.mongodb.WriteConcern;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Admin;
@@ -82,7 +84,11 @@ class SecuredProcessesTest {
     }
 
     private MongoClient connect(String target) throws Exception {
-        SSLContext context = authority.context(application);
+        return connect(target, application);
+    }
+
+    private MongoClient connect(String target, TestAuthority.Issued identity) throws Exception {
+        SSLContext context = authority.context(identity);
         return MongoClients.create(MongoClientSettings.builder()
                 .applyConnectionString(new ConnectionString("mongodb://" + target))
                 .applyToSslSettings(ssl -> ssl.enabled(true).context(context))
@@ -180,6 +186,31 @@ class SecuredProcessesTest {
     }
 
     @Test
+    void aCertificateLogsInUnderItsOpenSslOrJdkName() throws Exception {
+        start("mongod", 0, " --auth" + authority.flags("requireTLS", certificate));
+        try (MongoClient local = connect(host(0))) {
+            new Admin(local).run(CREATE_ROOT);
+        }
+        Map<String, String> usersBySubject = Map.of(
+                "EMAILADDRESS=a@b.c,CN=Z\u00fcrich", "emailAddress=a@b.c,CN=Z\\C3\\BCrich",
+                "EMAILADDRESS=a@b.c,CN=jdk", "1.2.840.113549.1.9.1=#16056140622e63,CN=jdk",
+                "CN=Z\u00fcrich", "CN=Z\u00fcrich");
+        for (Map.Entry<String, String> user : usersBySubject.entrySet()) {
+            try (MongoClient root = connect(ROOT + host(0));
+                    MongoClient client =
+                            connect(host(0) + "/?authMechanism=MONGODB-X509", authority.issue(user.getKey()))) {
+                root.getDatabase("$external")
+                        .runCommand(new Document("createUser", user.getValue()).append("roles", List.of()));
+                assertThat(new Admin(client)
+                                .run("{connectionStatus: 1}")
+                                .get("authInfo", Document.class)
+                                .getList("authenticatedUsers", Document.class))
+                        .containsExactly(new Document("user", user.getValue()).append("db", "$external"));
+            }
+        }
+    }
+
+    @Test
     void aRunningReplicaSetIsSecuredByRollingRestarts() throws Exception {
         for (int number = 0; number < 3; number++) {
             start("mongod", number, " --replSet rs");
@@ -208,7 +239,21 @@ class SecuredProcessesTest {
             }
             restartEach(root, " --clusterAuthMode x509" + authority.flags("requireTLS", certificate));
             assertThat(orders(root).countDocuments()).isEqualTo(9);
+            rejectUsersWithMemberSubjects(root);
         }
+    }
+
+    private static void rejectUsersWithMemberSubjects(MongoClient root) {
+        MongoDatabase external = root.getDatabase("$external");
+        for (String subject : List.of(MEMBER, "CN=other,OU=servers,O=Test", "O=Test,ou=servers,CN=reordered")) {
+            assertThatThrownBy(
+                            () -> external.runCommand(new Document("createUser", subject).append("roles", List.of())))
+                    .hasMessageContaining("would authenticate as a cluster member");
+        }
+        external.runCommand(new Document("createUser", APPLICATION).append("roles", List.of()));
+        assertThat(external.runCommand(new Document("usersInfo", 1)).getList("users", Document.class))
+                .extracting(user -> user.getString("user"))
+                .containsExactly(APPLICATION);
     }
 
     /** After each restart, a write must reach all three members. */

@@ -41,16 +41,34 @@ final class TestAuthority {
     record Issued(Path file, X509CertificateHolder certificate, PrivateKey key) {}
 
     private final Path directory;
-    private final X500Principal name = new X500Principal("CN=Test CA");
+    private final X500Principal name;
     private final KeyPair keys = generate("EC");
+    private final X509CertificateHolder certificate;
     private final Path file;
     private long serial;
 
     TestAuthority(Path directory) throws Exception {
+        this(directory, "CN=Test CA", null);
+    }
+
+    /** Creates an intermediate authority, or a root if the parent is null. */
+    TestAuthority(Path directory, String subject, TestAuthority parent) throws Exception {
         this.directory = directory;
-        file = write(builder(name, keys, UNTIL)
+        name = new X500Principal(subject);
+        TestAuthority issuer = parent == null ? this : parent;
+        certificate = issuer.builder(name, keys, UNTIL)
                 .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
-                .build(signer()));
+                .build(issuer.signer());
+        file = write(certificate);
+    }
+
+    /** Issues a certificate in a file that also holds this authority's own. */
+    Issued issueWithChain(String subject) throws Exception {
+        Issued issued = issue(subject);
+        return new Issued(
+                write(issued.certificate(), certificate, new JcaPKCS8Generator(issued.key(), null)),
+                issued.certificate(),
+                issued.key());
     }
 
     Path file() {
@@ -85,6 +103,10 @@ final class TestAuthority {
         return write(new JcaX509v2CRLBuilder(name, FROM)
                 .addCRLEntry(issued.certificate().getSerialNumber(), FROM, 0)
                 .build(signer()));
+    }
+
+    Path expiredRevocationList() throws Exception {
+        return write(new JcaX509v2CRLBuilder(name, FROM).setNextUpdate(FROM).build(signer()));
     }
 
     /** Returns the flags of a process that trusts this authority and presents a certificate. */

@@ -84,6 +84,25 @@ class TlsTest {
         }
     }
 
+    /** The expected names are the ones that MongoDB 8.0 looks up. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        EMAILADDRESS=a@b.c,CN=n,SERIALNUMBER=12,T=t,STREET=1 A St,O=T | emailAddress=a@b.c,CN=n,serialNumber=12,title=t,street=1 A St,O=T
+        GIVENNAME=g,SURNAME=s,2.5.4.17=10,O=Acme\\, Inc.,DC=com   | GN=g,SN=s,postalCode=10,O=Acme\\, Inc.,DC=com
+        CN=a\\=b\\#c\\;d\\+e,O=Z\u00fcrich                        | CN=a=b#c\\;d\\+e,O=Z\\C3\\BCrich
+        CN=m+UID=u+OU=z,O=T                                       | UID=u+OU=z+CN=m,O=T
+        CN=\\ y\\ ,O=\\#x                                         | CN=\\ y\\ ,O=\\#x
+        """)
+    void subjectsAreNamedAsInMongodb(String subject, String expected) throws Exception {
+        String flags = required(authority.issue(subject).file()) + " --clusterAuthMode x509";
+        try (var server = new TransportServer(flags);
+                Link link = server.connect(flags)) {
+            assertThat(exchange(link, frame("ping", 0)).getString("subject").getValue())
+                    .isEqualTo(expected);
+            assertThat(server.acceptsMember(flags)).isTrue();
+        }
+    }
+
     @Test
     void hostNamesAreChecked() throws Exception {
         try (var server = new TransportServer(
@@ -151,6 +170,34 @@ class TlsTest {
             assertThat(pingWithoutCertificate(server)).isEqualTo("CN=renewed");
             assertThat(server.acceptsMember(required(client.file()))).isFalse();
             assertThat(exchange(open, frame("ping", 0))).containsKey("ok");
+        }
+    }
+
+    @Test
+    void aRevocationListWithAWrongSignatureIsUnusable() throws Exception {
+        TestAuthority namesake = new TestAuthority(directory);
+        Path list = namesake.revoke(namesake.issue(APPLICATION));
+        assertThatThrownBy(() -> load(member + " --tlsCRLFile " + list)).hasMessageContaining("invalid signature");
+    }
+
+    @Test
+    void aPeerNeedsAValidRevocationListOfItsIssuer() throws Exception {
+        TestAuthority intermediate = new TestAuthority(directory, "CN=Intermediate", authority);
+        TestAuthority namesake = new TestAuthority(directory, "CN=Intermediate", null);
+        TestAuthority.Issued client = intermediate.issueWithChain(APPLICATION);
+        TestAuthority.Issued other = intermediate.issue(APPLICATION);
+        assertThat(accepts(client, intermediate.revoke(other))).isTrue();
+        assertThat(List.of(
+                        intermediate.revoke(client),
+                        intermediate.expiredRevocationList(),
+                        namesake.revoke(other),
+                        authority.revoke(authority.issue(APPLICATION))))
+                .allSatisfy(list -> assertThat(accepts(client, list)).isFalse());
+    }
+
+    private boolean accepts(TestAuthority.Issued client, Path revocationList) throws IOException {
+        try (var server = new TransportServer(member + " --tlsCRLFile " + revocationList)) {
+            return server.acceptsMember(required(client.file()));
         }
     }
 

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import javax.security.auth.x500.X500Principal;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
@@ -164,14 +165,33 @@ public final class Authenticator {
                 .connection()
                 .certificateSubject()
                 .orElseThrow(() -> ScramExchange.failure("no verified client certificate"));
-        if (attempt.fields
-                .string("user")
-                .filter(name -> !name.isEmpty() && !name.equals(subject))
-                .isPresent()) {
+        List<String> spellings = spellings(subject);
+        Optional<String> requested = attempt.fields.string("user").filter(name -> !name.isEmpty());
+        if (requested.isPresent() && !spellings.contains(requested.get())) {
             throw ScramExchange.failure("the user name differs from the certificate's subject " + subject);
         }
-        logIn(attempt, find(attempt, new QualifiedName(subject, EXTERNAL)));
-        return new BsonDocument("dbname", new BsonString(EXTERNAL)).append("user", new BsonString(subject));
+        List<String> names = requested.map(List::of).orElse(spellings);
+        attempt.user = Optional.of(new QualifiedName(names.getFirst(), EXTERNAL));
+        for (String name : names) {
+            QualifiedName user = new QualifiedName(name, EXTERNAL);
+            Optional<Account> account = directory.find(user, attempt.operation);
+            if (account.isPresent()) {
+                attempt.user = Optional.of(user);
+                logIn(attempt, account.get());
+                return new BsonDocument("dbname", new BsonString(EXTERNAL)).append("user", new BsonString(name));
+            }
+        }
+        throw ScramExchange.failure("unknown user");
+    }
+
+    /** Returns a subject as OpenSSL prints it and, if that differs, as the JDK does, for example with unescaped letters. */
+    private static List<String> spellings(String subject) {
+        try {
+            String jdkName = new X500Principal(subject).getName();
+            return jdkName.equals(subject) ? List.of(subject) : List.of(subject, jdkName);
+        } catch (IllegalArgumentException unknownAttribute) {
+            return List.of(subject);
+        }
     }
 
     private Account find(Attempt attempt, QualifiedName user) {

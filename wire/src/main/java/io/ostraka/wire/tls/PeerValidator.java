@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
-import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -17,25 +16,28 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class PeerValidator implements X509TrustManager {
     private final X509TrustManager authorities;
-    private final List<X509CRL> revocationLists;
+    private final Optional<RevocationLists> revocationLists;
     private final boolean allowInvalid;
 
     PeerValidator(Optional<Path> caFile, TlsSettings settings) throws IOException, GeneralSecurityException {
-        revocationLists =
-                settings.crlFile().isPresent() ? new PemFile(settings.crlFile().get()).revocationLists() : List.of();
         allowInvalid = settings.allowInvalidCertificates();
         KeyStore anchors = null;
         if (caFile.isPresent()) {
             anchors = KeyStore.getInstance("PKCS12");
             anchors.load(null, null);
             for (X509Certificate authority : new PemFile(caFile.get()).certificates()) {
-                checkNotRevoked(authority);
                 anchors.setCertificateEntry("ca" + anchors.size(), authority);
             }
         }
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(anchors);
         authorities = (X509TrustManager) factory.getTrustManagers()[0];
+        revocationLists = settings.crlFile().isPresent()
+                ? Optional.of(new RevocationLists(settings.crlFile().get(), List.of(authorities.getAcceptedIssuers())))
+                : Optional.empty();
+        if (revocationLists.isPresent() && caFile.isPresent()) {
+            revocationLists.get().checkNotRevoked(authorities.getAcceptedIssuers());
+        }
     }
 
     /** Validates a client's chain even if invalid certificates may connect. */
@@ -65,12 +67,9 @@ final class PeerValidator implements X509TrustManager {
         return new X509Certificate[0];
     }
 
-    private void checkNotRevoked(X509Certificate... chain) throws CertificateException {
-        for (X509Certificate certificate : chain) {
-            if (revocationLists.stream().anyMatch(list -> list.isRevoked(certificate))) {
-                throw new CertificateException(
-                        "the certificate of " + certificate.getSubjectX500Principal() + " is revoked");
-            }
+    private void checkNotRevoked(X509Certificate[] chain) throws CertificateException {
+        if (revocationLists.isPresent()) {
+            revocationLists.get().check(chain);
         }
     }
 }

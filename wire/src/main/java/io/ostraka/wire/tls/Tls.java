@@ -88,7 +88,7 @@ public final class Tls {
         PeerValidator validator = new PeerValidator(endpoint.caFile(), settings);
         SSLContext ssl = SSLContext.getInstance("TLS");
         ssl.init(keys.getKeyManagers(), new TrustManager[] {validator}, null);
-        return new Context(ssl, validator, chain[0].getSubjectX500Principal().getName());
+        return new Context(ssl, validator, SubjectName.of(chain[0]));
     }
 
     public TlsMode mode() {
@@ -162,7 +162,7 @@ public final class Tls {
                     .toArray(X509Certificate[]::new);
             // The handshake does not validate a resumed session, or anything under allowInvalidCertificates.
             contexts.incoming().validator().validateClient(chain);
-            return Optional.of(chain[0].getSubjectX500Principal().getName());
+            return Optional.of(SubjectName.of(chain[0]));
         } catch (SSLPeerUnverifiedException noCertificate) {
             return Optional.empty();
         } catch (CertificateException e) {
