@@ -203,6 +203,31 @@ class AccessControlTest {
     }
 
     @Test
+    void anApprovalEndsWithARoleChangeOrALogout() {
+        String privileges = "privileges: [{resource: {db: 'd', collection: 'open'}, actions: ['find']}]";
+        run(root, format("{createRole: 'changing', %s, roles: []}", privileges));
+        createUser(root, "leaving", "[{role: 'changing', db: 'd'}]");
+        MongoClient client = cluster.client(cluster.router, "leaving");
+        assertThat(code(client, "{find: 'open'}")).isZero();
+        run(root, format("{revokePrivilegesFromRole: 'changing', %s}", privileges));
+        assertThat(code(client, "{find: 'open'}")).isEqualTo(13);
+        run(root, format("{grantPrivilegesToRole: 'changing', %s}", privileges));
+        assertThat(code(client, "{find: 'open'}")).isZero();
+        run(client, "{logout: 1, $db: 'admin'}");
+        assertThat(code(client, "{find: 'open'}")).isEqualTo(13);
+    }
+
+    @Test
+    void writeStatementsCannotCarryInternalFields() {
+        for (String field : List.of("$ostrakaWithin: []", "$ostrakaFormerly: {}")) {
+            assertThat(List.of(
+                            format("{update: 'open', updates: [{q: {_id: -1}, u: {}, %s}]}", field),
+                            format("{delete: 'open', deletes: [{q: {_id: -1}, limit: 0, %s}]}", field)))
+                    .allSatisfy(command -> assertThat(code(root, command)).isEqualTo(13));
+        }
+    }
+
+    @Test
     void aRevocationReachesOpenConnectionsAndCursors() {
         MongoClient here = narrow("revoked");
         MongoClient elsewhere = cluster.client(cluster.otherRouter, "revoked");

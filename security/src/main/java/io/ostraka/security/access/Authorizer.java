@@ -35,6 +35,7 @@ public final class Authorizer {
         this.host = host;
         rule(DataRules::insert, "insert");
         rule(DataRules::update, "update");
+        rule(DataRules::delete, "delete");
         rule(DataRules::findAndModify, "findAndModify");
         rule(DataRules::bulkWrite, "bulkWrite");
         rule(DataRules::create, "create");

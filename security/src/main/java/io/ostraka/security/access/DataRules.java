@@ -6,6 +6,8 @@ import io.ostraka.command.request.CappedRequest;
 import io.ostraka.command.request.FileMd5Request;
 import io.ostraka.command.request.FindAndModifyRequest;
 import io.ostraka.command.request.RenameRequest;
+import io.ostraka.command.request.Within;
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.security.privilege.Privileges;
@@ -40,10 +42,28 @@ final class DataRules {
     static void update(Caller caller, Fields fields) {
         Resource target = collection(fields);
         write(caller, fields, target, "update");
-        if (!caller.can("insert", target)
-                && fields.requiredDocuments("updates").stream()
-                        .anyMatch(statement -> Unambiguous.mayBeSet(statement, "upsert"))) {
-            caller.require(target, "insert");
+        boolean inserts = caller.can("insert", target);
+        for (RawDocument statement : fields.requiredDocuments("updates")) {
+            rejectInternalFields(caller, statement);
+            if (!inserts && Unambiguous.mayBeSet(statement, "upsert")) {
+                caller.require(target, "insert");
+            }
+        }
+    }
+
+    static void delete(Caller caller, Fields fields) {
+        caller.require(collection(fields), "remove");
+        for (RawDocument statement : fields.requiredDocuments("deletes")) {
+            rejectInternalFields(caller, statement);
+        }
+    }
+
+    /** Only a router may say which shard key ranges a statement reaches. */
+    private static void rejectInternalFields(Caller caller, RawDocument statement) {
+        for (RawCursor field = statement.cursor(); field.next(); ) {
+            if (field.nameEquals(Within.FIELD) || field.nameEquals(Within.FORMER)) {
+                throw caller.denied("it has a field that is reserved for internal cluster use");
+            }
         }
     }
 
