@@ -1,8 +1,11 @@
 package io.ostraka.backup.cli;
 
+import com.mongodb.MongoTimeoutException;
 import com.mongodb.client.MongoClient;
+import com.mongodb.connection.ServerDescription;
 import io.ostraka.backup.archive.Archive;
 import io.ostraka.backup.archive.ArchiveVerifier;
+import io.ostraka.backup.archive.BackupException;
 import io.ostraka.backup.archive.Reporter;
 import io.ostraka.backup.capture.BackupJob;
 import java.io.IOException;
@@ -12,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +47,7 @@ final class BackupCommand implements ToolCommand {
     @Option(names = "--follow", description = "Archive all later writes until stopped, for restores to any time.")
     private boolean follow;
 
-    @Option(names = "--network-only", description = "download all files, even from servers on this host")
+    @Option(names = "--network-only", description = "Download all files, even from servers on this host.")
     private boolean networkOnly;
 
     @Option(
@@ -101,7 +105,31 @@ final class BackupCommand implements ToolCommand {
                 (maxLag == null ? 4096L : maxLag.longValue()) << 20,
                 networkOnly);
         try (MongoClient client = connection.connect()) {
-            new BackupJob(client, new Archive(Objects.requireNonNull(to)), settings, stop, reporter).run();
+            try {
+                new BackupJob(client, new Archive(Objects.requireNonNull(to)), settings, stop, reporter).run();
+            } catch (MongoTimeoutException e) {
+                List<ServerDescription> servers = client.getClusterDescription().getServerDescriptions();
+                if (servers.isEmpty() || servers.stream().anyMatch(ServerDescription::isOk)) {
+                    throw e;
+                }
+                throw new BackupException(
+                        servers.stream()
+                                .map(BackupCommand::describeFailure)
+                                .collect(Collectors.joining(
+                                        ", ",
+                                        "Cannot reach ",
+                                        ". Check the URI, the TLS options and that the servers are running.")),
+                        e);
+            }
         }
+    }
+
+    /** Names an unreachable server and the innermost cause. */
+    private static String describeFailure(ServerDescription server) {
+        String reason = "no reply";
+        for (Throwable cause = server.getException(); cause != null; cause = cause.getCause()) {
+            reason = Objects.requireNonNullElse(cause.getMessage(), reason);
+        }
+        return server.getAddress() + " (" + reason + ")";
     }
 }
