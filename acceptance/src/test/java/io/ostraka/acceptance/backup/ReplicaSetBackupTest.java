@@ -14,7 +14,10 @@ import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.ClusterByHand;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.backup.archive.Archive;
+import io.ostraka.backup.archive.BackupException;
 import io.ostraka.backup.archive.Manifest;
+import io.ostraka.backup.archive.Reporter;
+import io.ostraka.backup.cli.BackupTool;
 import io.ostraka.core.file.Directories;
 import io.ostraka.node.apply.RedoLog;
 import io.ostraka.node.set.MemberState;
@@ -23,6 +26,8 @@ import io.ostraka.server.process.MemberProcess;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -33,6 +38,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.bson.BsonBinary;
@@ -271,6 +277,37 @@ class ReplicaSetBackupTest {
         assertThat(ToolRun.fails("backup", "--verify", archive)).containsAnyOf("damaged", "unfinished");
         assertThat(ToolRun.fails("restore", "--from", archive, "--to", target)).containsAnyOf("damaged", "unfinished");
         assertThat(target).doesNotExist();
+    }
+
+    @Test
+    void aServerRefusesTheTargetOfAnUnfinishedRestore() {
+        backup();
+        PrintWriter progress = new PrintWriter(Writer.nullWriter()) {
+            @Override
+            public void write(String text, int offset, int length) {
+                if (text.contains("Replaying")) {
+                    assertThatThrownBy(() -> open(target.resolve("rs"), 0).close())
+                            .hasMessageContaining("ostraka.stamp is missing");
+                    assertThat(ToolRun.fails("restore", "--from", archive, "--to", target))
+                            .contains("interrupted");
+                    throw new BackupException("stopped by the test");
+                }
+            }
+        };
+        List<String> arguments = List.of("restore", "--from", archive.toString(), "--to", target.toString());
+        assertThat(BackupTool.run(arguments, new Reporter(progress, progress, false), new CompletableFuture<>()))
+                .isOne();
+        assertThat(target).isEmptyDirectory();
+    }
+
+    @Test
+    void anUnreachableServerIsNamedWithTheCause() {
+        String address = "127.0.0.1:" + ChildProcess.freePorts(1);
+        assertThat(ToolRun.fails(
+                        "backup", "--uri", "mongodb://" + address + "/?serverSelectionTimeoutMS=500", "--to", archive))
+                .contains("Cannot reach", address)
+                .doesNotContain("ServerSelector");
+        assertThat(archive).doesNotExist();
     }
 
     @Test

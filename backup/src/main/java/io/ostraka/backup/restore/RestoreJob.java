@@ -29,6 +29,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +48,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class RestoreJob {
     private static final Namespace USERS = new Namespace("admin", "system.users");
+    private static final String UNFINISHED = "unfinished-restore";
 
     private final Archive archive;
     private final Manifest manifest;
@@ -81,6 +84,10 @@ public final class RestoreJob {
     }
 
     public void run(Path target) throws IOException {
+        if (Files.exists(target.resolve(UNFINISHED))) {
+            throw new BackupException(
+                    target + " holds a restore that was interrupted or is still running. Empty it, or choose another.");
+        }
         Archive.requireEmpty(target);
         if (target.toAbsolutePath()
                 .normalize()
@@ -89,13 +96,24 @@ public final class RestoreJob {
         }
         new ArchiveVerifier(archive, reporter).verify(manifest, parts, time);
         Archive.createPrivateDirectory(target);
-        Path staging = Files.createDirectory(target.resolve("unfinished-restore"));
+        Path staging = Files.createDirectory(target.resolve(UNFINISHED));
+        Deque<Path> placeholders = new ArrayDeque<>();
         try {
+            // A server refuses a directory with an unknown file. Without one, it would start empty after an
+            // interruption.
+            for (Manifest.Part part : parts) {
+                Path placeholder = Files.createDirectory(target.resolve(part.replicaSet()));
+                placeholders.add(placeholder);
+                Files.createFile(placeholder.resolve(UNFINISHED));
+                Durable.sync(placeholder);
+            }
+            Durable.sync(target);
             build(staging);
             if (addresses.isEmbedded()) {
                 RestoredCluster.describe(target, parts.size() - 1, secured);
             }
             for (Manifest.Part part : parts) {
+                Directories.delete(placeholders.remove());
                 Files.move(
                         staging.resolve(part.replicaSet()),
                         target.resolve(part.replicaSet()),
@@ -103,6 +121,9 @@ public final class RestoreJob {
             }
         } finally {
             Directories.delete(staging);
+            for (Path placeholder : placeholders) {
+                Directories.delete(placeholder);
+            }
         }
         Durable.sync(target);
         if (committed.get() + aborted.get() > 0) {
