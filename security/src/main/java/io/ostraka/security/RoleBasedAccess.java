@@ -34,6 +34,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.bson.BsonInvalidOperationException;
+import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
 /** Authenticates, authorizes and audits the commands of a process's clients. Thread-safe. */
@@ -72,7 +73,7 @@ public final class RoleBasedAccess implements AccessControl {
         this.parameters = parameters;
         this.audit = audit;
         this.clock = clock;
-        accounts = new AccountCache(directory, clock);
+        accounts = new AccountCache(directory, parameters, clock);
         authenticator = new Authenticator(directory, accounts, parameters, audit);
         authorizer = new Authorizer(host, directory instanceof ConfigUserDirectory);
     }
@@ -101,7 +102,7 @@ public final class RoleBasedAccess implements AccessControl {
                     name,
                     fields.body(),
                     fields.rawArray(User.ROLES_FIELD)
-                            .map(roles -> sender.as(User.CLUSTER.withRoles(roles.compact())))
+                            .map(roles -> sender.as(member(fields).withRoles(roles.compact())))
                             .orElse(sender),
                     next);
         }
@@ -130,6 +131,14 @@ public final class RoleBasedAccess implements AccessControl {
         } finally {
             audit.command(name, fields, sender.as(login.user()), result);
         }
+    }
+
+    /** Returns a cluster member's identity, with the user that its request names. Older routers name none. */
+    private static User member(Fields fields) {
+        RawDocument protocol = fields.document("$ostraka").orElse(RawDocument.EMPTY);
+        return protocol.get("user") instanceof BsonString name && protocol.get("db") instanceof BsonString database
+                ? User.CLUSTER.actingFor(name.getValue(), database.getValue())
+                : User.CLUSTER;
     }
 
     private RawDocument execute(

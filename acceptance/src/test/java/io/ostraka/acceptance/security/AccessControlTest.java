@@ -276,12 +276,25 @@ class AccessControlTest {
     }
 
     @Test
+    void shardsReportTheUserOfARoutedOperation() {
+        createUser(root, "watcher", "['root']");
+        MongoClient watcher = cluster.client(cluster.router, "watcher");
+        // The request that lists a shard's operations is itself one of them.
+        assertThat(watcher.getDatabase("admin").aggregate(List.of(Document.parse("{$currentOp: {}}"))))
+                .isNotEmpty()
+                .allSatisfy(operation -> assertThat(operation.getList("effectiveUsers", Document.class))
+                        .containsExactly(Document.parse("{user: 'watcher', db: 'admin'}")));
+        assertThat(run(watcher, "{currentOp: 1, $ownOps: true, $db: 'admin'}").toString())
+                .contains("watcher");
+    }
+
+    @Test
     void theAuditLogAndProfilerRecordEventsWithoutPasswords() throws IOException {
         MongoClient member = cluster.client(cluster.member, "root");
         run(member, "{profile: 2}");
         run(member, format("{createUser: 'audited', pwd: '%s', roles: []}", AccessCluster.PASSWORD));
         assertThat(run(member, "{find: 'system.profile'}").toString())
-                .contains("audited")
+                .contains("audited", "root@admin")
                 .doesNotContain(AccessCluster.PASSWORD);
         assertThat(code(cluster.client(cluster.member, "nobody"), "{drop: 'line\\nbreak'}"))
                 .isEqualTo(13);

@@ -104,9 +104,7 @@ public final class CurrentOperations {
                 .put("desc", client.connectionId() == 0 ? client.remote() : "conn" + client.connectionId())
                 .put("connectionId", (int) client.connectionId())
                 .put("client", client.remote());
-        if (client.user().digest().isPresent()) {
-            row.put("effectiveUsers", client.user().toBson());
-        }
+        client.user().effective().ifPresent(user -> row.put("effectiveUsers", user.toBson()));
         client.metadata().ifPresent(metadata -> {
             RawCursor application = metadata.find("application");
             if (application != null
@@ -130,6 +128,9 @@ public final class CurrentOperations {
     }
 
     private static String namespace(Operation operation) {
+        if (operation.command().equals("getMore") && operation.request().get("collection") instanceof BsonString name) {
+            return operation.database() + "." + name.getValue();
+        }
         RawCursor own = operation.request().cursor();
         boolean named = own.next() && own.typeByte() == 0x02;
         return operation.database() + "." + (named ? own.string() : "$cmd");

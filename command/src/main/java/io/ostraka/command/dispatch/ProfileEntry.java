@@ -6,6 +6,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationStats;
+import io.ostraka.core.operation.User;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDateTime;
@@ -159,6 +160,8 @@ record ProfileEntry(
                 .filter(RawCursor::isDocument)
                 .map(application -> application.document().find("name"))
                 .ifPresent(appName -> entry.value("appName", appName));
-        return entry.openArray("allUsers").close().put("user", "");
+        User user = operation.client().user().effective().orElse(User.NOBODY);
+        return entry.put("allUsers", user.toBson())
+                .put("user", user.name().isEmpty() ? "" : user.name() + "@" + user.database());
     }
 }

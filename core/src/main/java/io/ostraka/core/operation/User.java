@@ -18,9 +18,15 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param digest the {@code uid} of the user's sessions; empty for cluster members and without access control
  * @param roles the array that {@code $$USER_ROLES} returns; for a cluster member, that of the user it acts for
+ * @param origin the authenticated user for whom a cluster member acts. It is reported, and never authorizes anything.
  */
 @NullMarked
-public record User(String name, String database, Optional<BsonBinary> digest, RawDocument roles) {
+public record User(
+        String name, String database, Optional<BsonBinary> digest, RawDocument roles, Optional<User> origin) {
+    private User(String name, String database, Optional<BsonBinary> digest, RawDocument roles) {
+        this(name, database, digest, roles, Optional.empty());
+    }
+
     /** A connection that has not authenticated. */
     public static final User NOBODY = new User("", "", Optional.empty(), RawDocument.EMPTY);
 
@@ -62,7 +68,18 @@ public record User(String name, String database, Optional<BsonBinary> digest, Ra
     public static final String ROLES_FIELD = "$userRoles";
 
     public User withRoles(RawDocument array) {
-        return new User(name, database, digest, array);
+        return new User(name, database, digest, array, origin);
+    }
+
+    /** Returns this cluster member acting for a user. */
+    public User actingFor(String userName, String userDatabase) {
+        User user = new User(userName, userDatabase, Optional.empty(), RawDocument.EMPTY);
+        return new User(name, database, digest, roles, Optional.of(user));
+    }
+
+    /** Returns the authenticated user who started an operation, on this process or on a router. */
+    public Optional<User> effective() {
+        return digest.isPresent() ? Optional.of(this) : origin;
     }
 
     public BsonArray roleArray() {

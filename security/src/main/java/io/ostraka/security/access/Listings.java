@@ -75,13 +75,13 @@ final class Listings {
                                         .toBson()))));
     }
 
-    /** Shards do not know for which user a router runs an operation, so listing them always needs {@code inprog}. */
+    /** Listing the shards' operations through a router always needs {@code inprog}, as in MongoDB. */
     static RawDocument operations(Caller caller, Fields fields, boolean router) {
-        if (!router && fields.bool("$ownOps", false)) {
-            return with(fields, "effectiveUsers", caller.user().toBson());
+        boolean own = fields.bool("$ownOps", false);
+        if (router || !own) {
+            caller.require(Resource.CLUSTER, "inprog");
         }
-        caller.require(Resource.CLUSTER, "inprog");
-        return fields.body();
+        return own ? with(fields, "effectiveUsers", caller.user().toBson()) : fields.body();
     }
 
     /** Returns the command with a filter on its user, if its pipeline lists only that user's operations or sessions. */
@@ -98,10 +98,13 @@ final class Listings {
             return Optional.empty();
         }
         Optional<BsonDocument> filter = switch (stage.name()) {
-            case "$currentOp" ->
-                Optional.of(new BsonDocument("effectiveUsers", caller.user().toBson()))
-                        .filter(_ -> !router
-                                || BsonBoolean.TRUE.equals(stage.document().get("localOps")));
+            case "$currentOp" -> {
+                if (router && !BsonBoolean.TRUE.equals(stage.document().get("localOps"))) {
+                    caller.require(Resource.CLUSTER, "inprog");
+                }
+                yield Optional.of(
+                        new BsonDocument("effectiveUsers", caller.user().toBson()));
+            }
             case "$listLocalSessions", "$listSessions" ->
                 caller.user().digest().map(digest -> new BsonDocument("_id.uid", digest));
             default -> Optional.empty();

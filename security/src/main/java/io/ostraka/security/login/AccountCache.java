@@ -5,6 +5,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.security.user.Account;
+import io.ostraka.security.user.AuthParameters;
 import io.ostraka.security.user.QualifiedName;
 import io.ostraka.security.user.UserDirectory;
 import java.lang.ref.WeakReference;
@@ -20,9 +21,6 @@ import org.jspecify.annotations.NullMarked;
 /** Keeps the accounts of logged-in users current. An entry lives only as long as a connection uses it. Thread-safe. */
 @NullMarked
 public final class AccountCache {
-    /** How long a change made through another process can go unnoticed. */
-    private static final long REFRESH_MILLIS = 2_000;
-
     private static final long RETRY_MILLIS = 10_000;
     private static final long REFRESH_TIMEOUT_MILLIS = 1_000;
     private static final long REQUIRED_TIMEOUT_MILLIS = 20_000;
@@ -30,11 +28,13 @@ public final class AccountCache {
     private record Version(Optional<Account> account, long generation, Deadline expires) {}
 
     private final UserDirectory directory;
+    private final AuthParameters parameters;
     private final Clock clock;
     private final AtomicLong generation = new AtomicLong();
     private final Map<List<Object>, WeakReference<Entry>> entries = new WeakHashMap<>();
 
-    public AccountCache(UserDirectory directory, Clock clock) {
+    public AccountCache(UserDirectory directory, AuthParameters parameters, Clock clock) {
+        this.parameters = parameters;
         this.directory = directory;
         this.clock = clock;
     }
@@ -105,7 +105,9 @@ public final class AccountCache {
                                 ? operation
                                 : operation.task("usersInfo", Deadline.in(clock, REFRESH_TIMEOUT_MILLIS)));
                 return new Version(
-                        account.filter(found -> found.id().equals(id)), wanted, Deadline.in(clock, REFRESH_MILLIS));
+                        account.filter(found -> found.id().equals(id)),
+                        wanted,
+                        Deadline.in(clock, parameters.userCacheMillis()));
             } catch (CommandException error) {
                 if (invalidated) {
                     throw error;

@@ -23,6 +23,7 @@ public final class AuthParameters {
     private volatile List<String> mechanisms = SUPPORTED;
     private volatile boolean localhostException = true;
     private volatile long failureDelayMillis = 100;
+    private volatile long userCacheSeconds = 2;
 
     private final Predicate<String> memberSubjects;
 
@@ -47,6 +48,11 @@ public final class AuthParameters {
         return failureDelayMillis;
     }
 
+    /** Returns how long a user change made through another process can go unnoticed. */
+    public long userCacheMillis() {
+        return userCacheSeconds * 1_000;
+    }
+
     int iterations(Scram scram) {
         return iterations.getOrDefault(scram, scram.defaultIterations());
     }
@@ -57,6 +63,12 @@ public final class AuthParameters {
                 Parameter.flag("enableLocalhostAuthBypass", true, value -> localhostException = value),
                 Parameter.number(
                         "authFailedDelayMs", failureDelayMillis, 0, 5_000, value -> failureDelayMillis = value),
+                Parameter.number(
+                        "userCacheInvalidationIntervalSecs",
+                        userCacheSeconds,
+                        1,
+                        86_400,
+                        value -> userCacheSeconds = value),
                 iterationCount("scramIterationCount", Scram.SHA_1),
                 iterationCount("scramSHA256IterationCount", Scram.SHA_256),
                 new Parameter(

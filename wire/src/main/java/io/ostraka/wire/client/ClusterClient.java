@@ -268,10 +268,11 @@ public final class ClusterClient implements AutoCloseable {
                 .elements(command)
                 .put("$db", database)
                 .openDocument("$ostraka")
-                .put("v", ClusterProtocol.VERSION)
-                .close();
+                .put("v", ClusterProtocol.VERSION);
         if (user.digest().isPresent()) {
-            all.putArray(User.ROLES_FIELD, user.roles());
+            all.put("user", user.name()).put("db", user.database()).close().putArray(User.ROLES_FIELD, user.roles());
+        } else {
+            all.close();
         }
         BsonTimestamp time = parts.time().clusterTime();
         if (time.getValue() != 0) {
