@@ -120,6 +120,10 @@ final class TransactionFamily implements Family {
                     replies.isEmpty() ? statement.append("startTransaction", BsonBoolean.TRUE) : statement);
             reply.getArray("writeErrors", new BsonArray())
                     .forEach(error -> error.asDocument().keySet().retainAll(Set.of("index", "code")));
+            // mongos adds this field to some removes that match nothing; see docs/differences.md.
+            if (statement.containsKey("remove")) {
+                reply.getDocument("lastErrorObject", new BsonDocument()).remove("updatedExisting", BsonBoolean.FALSE);
+            }
             reply.keySet()
                     .retainAll(Set.of(
                             "ok",
