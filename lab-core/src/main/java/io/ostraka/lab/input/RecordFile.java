@@ -23,7 +23,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.function.Supplier;
-import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.NullMarked;
 
 /** Streams the documents of a JSON or BSON file. Compression, format and encoding are detected from the content. */
@@ -36,6 +35,7 @@ final class RecordFile {
 
     private static final int MAX_BSON_BYTES = (16 << 20) + (16 << 10);
     private static final int BUFFER_BYTES = 1 << 16;
+    private static final int SNIFFED_BYTES = 4096;
 
     private final Path path;
     private final Diagnostics diagnostics;
@@ -56,13 +56,13 @@ final class RecordFile {
         }
         try (InputStream file = new BufferedInputStream(open(), BUFFER_BYTES);
                 InputStream in = signature(file).startsWith("1f8b08")
-                        ? new BufferedInputStream(new GZIPInputStream(file, BUFFER_BYTES), BUFFER_BYTES)
+                        ? new BufferedInputStream(new CheckedGzipStream(file, BUFFER_BYTES), BUFFER_BYTES)
                         : file) {
-            if (signature(in).equals("6de29981")) {
-                throw new LabException(path + " is a mongodump archive; run mongodump without --archive");
-            }
+            rejectOtherFormats(signature(in));
             if (startsWithBson(in)) {
                 readBson(in, visitor);
+            } else if (looksBinary(in)) {
+                throw new LabException(path + " is not JSON text and does not start with a valid BSON document");
             } else {
                 readJson(in, visitor);
             }
@@ -71,6 +71,27 @@ final class RecordFile {
         } catch (IOException e) {
             throw new LabException("cannot read " + path + ": " + e.getMessage(), e);
         }
+    }
+
+    private void rejectOtherFormats(String signature) {
+        if (signature.equals("6de29981")) {
+            throw new LabException(path + " is a mongodump archive; run mongodump without --archive");
+        }
+        String format = switch (signature) {
+            case "504b0304" -> "zip";
+            case "28b52ffd" -> "zstd";
+            case "fd377a58" -> "xz";
+            default -> "";
+        };
+        if (!format.isEmpty()) {
+            throw new LabException(path + " is a " + format + " file; decompress it first, or use gzip");
+        }
+    }
+
+    /** Detects binary data by its control characters. A run of zeros, as log rotation leaves, does not count. */
+    private static boolean looksBinary(InputStream in) throws IOException {
+        String start = new String(peek(in, SNIFFED_BYTES), charset(signature(in)));
+        return start.chars().filter(c -> c > 0 && c < '\t').count() * 100 > start.length();
     }
 
     private InputStream open() throws IOException {
@@ -162,6 +183,10 @@ final class RecordFile {
     }
 
     private static Charset charset(String signature) {
+        // A log that was truncated while the server had it open starts with zeros.
+        if (signature.equals("00000000")) {
+            return StandardCharsets.UTF_8;
+        }
         if (signature.equals("fffe0000") || signature.equals("0000feff")) {
             return StandardCharsets.UTF_32;
         }

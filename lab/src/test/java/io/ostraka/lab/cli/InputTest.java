@@ -101,11 +101,42 @@ class InputTest {
     void everyFormGivesTheSameReport(String form) throws IOException {
         Document expected = documents(LINES.getBytes(UTF_8)).json();
         assertThat(documents(encode(form)).json()).isEqualTo(expected);
+        assertThat(documents(gzip(encode(form))).json()).isEqualTo(expected);
+    }
+
+    /** Compresses each part as a gzip member of its own. */
+    private static byte[] gzip(byte[]... parts) throws IOException {
         ByteArrayOutputStream compressed = new ByteArrayOutputStream();
-        try (OutputStream gzip = new GZIPOutputStream(compressed)) {
-            gzip.write(encode(form));
+        for (byte[] part : parts) {
+            try (OutputStream gzip = new GZIPOutputStream(compressed)) {
+                gzip.write(part);
+            }
         }
-        assertThat(documents(compressed.toByteArray()).json()).isEqualTo(expected);
+        return compressed.toByteArray();
+    }
+
+    @Test
+    void concatenatedGzipIsReadCompletelyOrRejected() throws IOException {
+        byte[] both = gzip(encode("bson"), encode("bson"));
+        assertThat(documents(both).json()).containsEntry("documents", Document.parse("{total: 120, sampled: 120}"));
+        int second = both.length / 2;
+        assertThat(documents(Arrays.copyOf(both, second + 6)).err()).contains("followed by damaged");
+        assertThat(documents(Arrays.copyOf(both, second + 20)).err()).contains("truncated");
+        both[second] = 'X';
+        assertThat(documents(both).err()).contains("followed by damaged");
+    }
+
+    @Test
+    void binaryInputIsNotReportedAsBadJson() throws IOException {
+        byte[] dump = encode("bson");
+        dump[3] = 0x7f;
+        assertThat(documents(dump).err()).contains("valid BSON document").doesNotContain("skipped");
+        assertThat(documents("PK\3\4".getBytes(UTF_8)).err()).contains("is a zip file");
+    }
+
+    @Test
+    void aLogThatStartsWithZerosIsRead() throws IOException {
+        assertThat(queries("\0".repeat(5_000) + "{find: 'c'}").json()).containsEntry("skippedRecords", 0);
     }
 
     @ParameterizedTest
