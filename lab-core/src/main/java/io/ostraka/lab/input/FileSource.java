@@ -96,6 +96,10 @@ public final class FileSource {
                         }
                     }
                 }));
+        metadataFile(documents)
+                .filter(_ -> indexes.isEmpty() && options.isEmpty())
+                .ifPresent(file -> diagnostics.note(
+                        file + " lists no indexes and may be damaged. Name any unique indexes with --unique."));
         if (options.containsKey("timeseries")) {
             throw new LabException(documents + " holds time series buckets; use --uri to read the measurements");
         }

@@ -135,6 +135,12 @@ class InputTest {
     }
 
     @Test
+    void anEmptyMetadataFileIsReported() throws IOException {
+        Files.createFile(directory.resolve("c.metadata.json"));
+        assertThat(documents(encode("bson")).out()).contains("c.metadata.json lists no indexes");
+    }
+
+    @Test
     void aLogThatStartsWithZerosIsRead() throws IOException {
         assertThat(queries("\0".repeat(5_000) + "{find: 'c'}").json()).containsEntry("skippedRecords", 0);
     }
