@@ -11,6 +11,9 @@ import org.rocksdb.WriteBufferManager;
  * passed to every {@link Engine}, closed after the last of them. Safe for many threads.
  */
 public final class StorageResources implements AutoCloseable {
+    /** The part of the block cache that a scan cannot evict: index, filter and repeatedly read blocks. */
+    private static final double PROTECTED_SHARE = 0.8;
+
     private final StorageLimits limits;
     private final LRUCache cache;
     private final ValueReader values = new ValueReader();
@@ -21,7 +24,11 @@ public final class StorageResources implements AutoCloseable {
 
     private StorageResources(StorageLimits limits) {
         this.limits = limits;
-        cache = new LRUCache(limits.blockCacheBytes() - limits.recordCacheBytes());
+        // Index and filter blocks can take a megabyte each, so small machines get few, large partitions.
+        int partitionBits = Math.clamp(
+                Integer.SIZE - Integer.numberOfLeadingZeros(Runtime.getRuntime().availableProcessors()), 2, 6);
+        cache = new LRUCache(
+                limits.blockCacheBytes() - limits.recordCacheBytes(), partitionBits, false, PROTECTED_SHARE);
         long indexBytes =
                 Math.min(limits.recordCacheBytes() / 24, Runtime.getRuntime().maxMemory() / 32);
         Arrays.setAll(rings, _ -> new RecordRing(limits.recordCacheBytes() / rings.length, indexBytes / rings.length));

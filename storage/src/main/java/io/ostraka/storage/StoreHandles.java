@@ -129,6 +129,7 @@ record StoreHandles(
                 .setFormatVersion(TABLE_FORMAT)
                 .setBlockCache(resources.cache())
                 .setCacheIndexAndFilterBlocks(true)
+                .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setPinL0FilterAndIndexBlocksInCache(true)
                 .setIndexType(IndexType.kBinarySearch)
                 .setBlockSize(family == Family.OPLOG ? 32 << 10 : 8 << 10);
