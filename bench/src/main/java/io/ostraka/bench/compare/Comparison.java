@@ -24,6 +24,7 @@ final class Comparison {
     private static final long ENOUGH_NANOS = 4_000_000_000L;
 
     private static final int LOAD_BATCH = 5_000;
+    private static final int CLIENT_WARM_UP_ORDERS = 50_000;
     /** Beyond this number of orders, the other collections stop growing and only a sample is compared at the end. */
     private static final int FULL_SIZE = 1_000_000;
 
@@ -37,6 +38,9 @@ final class Comparison {
     }
 
     void run(int size, Predicate<String> selected) {
+        theirs.reset();
+        // The client's own warm-up would otherwise slow whichever side loads first.
+        var _ = load(theirs, Math.min(size, CLIENT_WARM_UP_ORDERS));
         List.of(ours, theirs).forEach(Deployment::reset);
         report("unordered load", load(ours, size), load(theirs, size));
         List.of(ours, theirs).forEach(on -> loadOthers(on, Math.min(size, FULL_SIZE)));
@@ -60,7 +64,6 @@ final class Comparison {
 
     /** Loads one side at a time, so that its background work does not slow the other. */
     private static long load(Deployment on, int size) {
-
         on.createOrders("orders", "customer");
         long nanos = fill(on, "orders", size, id -> Orders.order(id, size));
         on.processes().awaitIdle();
