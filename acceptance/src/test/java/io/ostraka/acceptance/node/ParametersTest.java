@@ -130,7 +130,7 @@ class ParametersTest {
                 .containsEntry("nWouldDelete", 1);
         assertThat(things.countDocuments()).isEqualTo(10);
         List<Document> pipeline = explain(
-                        "{aggregate: 'things', pipeline: [{$group: {_id: '$n'}}, {$match: {_id: 1}}, {$out: 'others'}], cursor: {}}")
+                        "{aggregate: 'things', pipeline: [{$group: {_id: '$n'}}, {$match: {_id: {$ne: 0}}}, {$out: 'others'}], cursor: {}}")
                 .getList("stages", Document.class);
         assertThat(pipeline.get(1)).containsEntry("nReturned", 2L).containsEntry("usedDisk", false);
         assertThat(pipeline.get(2)).containsEntry("nReturned", 1L);

@@ -122,7 +122,7 @@ final class Optimizer {
         if (expression instanceof BsonDocument call) {
             return call.size() == 1
                     && COMPARING_OPERATORS.contains(call.getFirstKey())
-                    && onlyCompares(call.get(call.getFirstKey()));
+                    && call.values().stream().allMatch(Optimizer::onlyCompares);
         }
         if (expression instanceof BsonArray arguments) {
             return arguments.stream().allMatch(Optimizer::onlyCompares);
