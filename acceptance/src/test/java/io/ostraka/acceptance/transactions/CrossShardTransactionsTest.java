@@ -146,6 +146,16 @@ class CrossShardTransactionsTest {
     }
 
     @Test
+    void ddlThatChangesNothingDoesNotWaitForAnOpenTransaction() {
+        session.startTransaction();
+        data.increment(session, 15, 25);
+        things.createIndex(new Document("k", 1));
+        data.admin("{moveRange: '@db.things', min: {k: 0}, max: {k: 10}, toShard: 'shard1'}");
+        session.commitTransaction();
+        assertThat(data.incremented()).containsExactly(15, 25);
+    }
+
+    @Test
     void aLargePreparedTransactionCommits() {
         session.startTransaction();
         data.increment(session, 1);

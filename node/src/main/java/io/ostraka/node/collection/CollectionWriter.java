@@ -80,6 +80,13 @@ public final class CollectionWriter {
 
     private boolean create(
             Namespace namespace, Definition definition, Consumer<CollectionEntry> checkExisting, Operation operation) {
+        Predicate<CollectionEntry> acceptable = existing -> {
+            checkExisting.accept(existing);
+            return true;
+        };
+        if (alreadySatisfies(namespace, acceptable, operation)) {
+            return false;
+        }
         return change(namespace, operation, (term, existing, changes) -> {
             parts.checkDdl(operation, namespace, existing);
             if (existing.isPresent()) {
@@ -347,7 +354,7 @@ public final class CollectionWriter {
      */
     public boolean createAlike(Namespace namespace, Definition definition, Operation operation) {
         boolean made = create(namespace, definition, existing -> checkUuid(existing, definition), operation);
-        if (!made) {
+        if (!made && !alreadySatisfies(namespace, entry -> isAligned(entry, definition), operation)) {
             var _ = change(namespace, operation, (_, existing, changes) -> {
                 existing.ifPresent(entry -> align(entry, definition, changes));
                 return true;
@@ -381,6 +388,12 @@ public final class CollectionWriter {
         var _ = create(fresh, definition, operation);
     }
 
+    private boolean isAligned(CollectionEntry entry, Definition definition) {
+        ChangeList needed = parts.changes();
+        align(entry, definition, needed);
+        return needed.isEmpty();
+    }
+
     private static void align(CollectionEntry entry, Definition definition, ChangeList changes) {
         if (!entry.options().equals(definition.options())) {
             changes.catalog(new CatalogChange.SetOptions(entry.ident(), definition.options()));
@@ -412,6 +425,21 @@ public final class CollectionWriter {
                 && index.withExpireAfterSeconds(wanted.expireAfterSeconds())
                         .withUniqueness(wanted.uniqueness())
                         .isSameIndex(wanted);
+    }
+
+    /**
+     * Checks under the shared lock whether an existing collection needs no change. A request for the exclusive lock would
+     * wait for open transactions, and block all other writers meanwhile.
+     */
+    public boolean alreadySatisfies(Namespace namespace, Predicate<CollectionEntry> condition, Operation operation) {
+        if (parts.views().catalog().find(namespace).isEmpty()) {
+            return false;
+        }
+        try (LockSet _ = parts.terms().current().locks().begin().collection(namespace, false, operation)) {
+            Optional<CollectionEntry> existing = parts.views().catalog().find(namespace);
+            parts.checkDdl(operation, namespace, existing);
+            return existing.filter(condition).isPresent();
+        }
     }
 
     /** A change of one collection's entry under its exclusive lock. */

@@ -110,6 +110,9 @@ public final class IndexWriter {
     private Begun begin(Namespace namespace, List<IndexDefinition> definitions, Operation operation) {
         List<Integer> building = new ArrayList<>();
         List<Integer> others = new ArrayList<>();
+        if (new CollectionWriter(parts).alreadySatisfies(namespace, entry -> hasAll(entry, definitions), operation)) {
+            return new Begun(building, others);
+        }
         var _ = new CollectionWriter(parts).change(namespace, operation, (term, existing, changes) -> {
             parts.checkDdl(operation, namespace, existing);
             CollectionEntry entry = present(existing, namespace);
@@ -143,6 +146,12 @@ public final class IndexWriter {
             return true;
         });
         return new Begun(building, others);
+    }
+
+    private static boolean hasAll(CollectionEntry entry, List<IndexDefinition> definitions) {
+        entry.checkIsCollection();
+        return entry.indexes().stream().allMatch(IndexEntry::isReady)
+                && definitions.stream().allMatch(definition -> isThere(entry, definition));
     }
 
     static CollectionEntry present(Optional<CollectionEntry> existing, Namespace namespace) {
