@@ -80,13 +80,6 @@ public final class CollectionWriter {
 
     private boolean create(
             Namespace namespace, Definition definition, Consumer<CollectionEntry> checkExisting, Operation operation) {
-        Predicate<CollectionEntry> acceptable = existing -> {
-            checkExisting.accept(existing);
-            return true;
-        };
-        if (alreadySatisfies(namespace, acceptable, operation)) {
-            return false;
-        }
         return change(namespace, operation, (term, existing, changes) -> {
             parts.checkDdl(operation, namespace, existing);
             if (existing.isPresent()) {
@@ -353,8 +346,11 @@ public final class CollectionWriter {
      * @return whether it was created
      */
     public boolean createAlike(Namespace namespace, Definition definition, Operation operation) {
+        if (alreadySatisfies(namespace, entry -> isAligned(entry, definition), operation)) {
+            return false;
+        }
         boolean made = create(namespace, definition, existing -> checkUuid(existing, definition), operation);
-        if (!made && !alreadySatisfies(namespace, entry -> isAligned(entry, definition), operation)) {
+        if (!made) {
             var _ = change(namespace, operation, (_, existing, changes) -> {
                 existing.ifPresent(entry -> align(entry, definition, changes));
                 return true;
@@ -389,6 +385,7 @@ public final class CollectionWriter {
     }
 
     private boolean isAligned(CollectionEntry entry, Definition definition) {
+        checkUuid(entry, definition);
         ChangeList needed = parts.changes();
         align(entry, definition, needed);
         return needed.isEmpty();
