@@ -90,6 +90,14 @@ class SimulationTest {
         runTransactions(Integer.getInteger("simulation.worlds", 4));
     }
 
+    /** With this seed, an upsert inserts outside its filter's chunk, and is retried after that chunk has migrated. */
+    @Test
+    void aRetriedUpsertThatChangesTheShardKeyInsertsOnce() {
+        shards = 3;
+        live(8_094_949_617_074L, Mutant.NONE, this::transact);
+        assertThat(lives).hasValue(LIVES);
+    }
+
     @Test
     @Tag("long")
     void transactionsAcrossShardsSurviveTenThousandSeeds() throws IOException {

@@ -127,6 +127,9 @@ final class EditBatch {
                 parts.proposer().checkDisk();
             }
             List<Step> steps = speculate(term, collection, statements);
+            if (steps.stream().anyMatch(step -> isRetryableUpsert(collection, step))) {
+                locks.manyDocuments(collection.ident(), term.nextMany());
+            }
             lock(collection, steps, locks);
             View view = present.get(); // Includes writes that held these locks earlier.
             Set<RecordId> validated = new HashSet<>();
@@ -286,7 +289,20 @@ final class EditBatch {
         }
         CollectionEntry now =
                 parts.views().catalog().byIdent(collection.ident()).orElse(collection);
+        if (isRetryableUpsert(collection, step)
+                && !(now.ownership().equals(collection.ownership())
+                        && now.ownership().orElseThrow().blocked().isEmpty())) {
+            return false;
+        }
         return DocumentOwnership.of(now, collection, step.image().shardKey()) == DocumentOwnership.OWNED;
+    }
+
+    /** Whether a step must stay out of every critical section, because its retry may be routed by another shard key. */
+    private boolean isRetryableUpsert(CollectionEntry collection, Step step) {
+        return step.writes()
+                && step.before() == null
+                && recorded.session().isRetryable()
+                && collection.ownership().isPresent();
     }
 
     private void write(UniqueCheck unique, int place, Step step) {

@@ -118,8 +118,7 @@ public final class Editor {
                     throw duplicate;
                 }
                 present.close();
-                InsertOutcome inserted = new Inserter(parts, transactions)
-                        .insert(namespace, List.of(upsert.get().get()), true, recorded, operation);
+                InsertOutcome inserted = upsert(namespace, upsert.get().get(), recorded, watch, operation);
                 if (inserted.errors().isEmpty()) {
                     return new EditOutcome(inserted.last().orElseThrow());
                 }
@@ -145,6 +144,30 @@ public final class Editor {
             } else if (result.matched() == 1) {
                 return new EditOutcome(1, result.modified(), Optional.empty(), result.before(), result.after());
             }
+        }
+    }
+
+    /**
+     * Inserts an upsert's document. A retry is routed by the filter, whose shard key can differ from the document's. A
+     * retryable upsert therefore stays out of every critical section, so that any migration carries its result.
+     */
+    private InsertOutcome upsert(
+            Namespace namespace,
+            RawDocument document,
+            StatementRecorder recorded,
+            CatalogWatch watch,
+            Operation operation) {
+        Term term = parts.terms().current();
+        try (LockSet standing = term.locks().begin()) {
+            Optional<CollectionEntry> collection = parts.views().catalog().find(namespace);
+            if (recorded.session().isRetryable()
+                    && collection.flatMap(CollectionEntry::ownership).isPresent()) {
+                standing.manyDocuments(collection.orElseThrow().ident(), term.nextMany());
+                if (isBlocked(namespace)) {
+                    recorded.session().await(watch);
+                }
+            }
+            return new Inserter(parts, transactions).insert(namespace, List.of(document), true, recorded, operation);
         }
     }
 

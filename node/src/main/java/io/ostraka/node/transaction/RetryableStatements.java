@@ -69,8 +69,15 @@ final class RetryableStatements implements AutoCloseable {
             return;
         }
         ChangeList changes = transaction.changes();
+        if (changes.isEmpty() || !operation.command().equals("insert")) {
+            excludeCriticalSections(collection);
+        }
         if (changes.isEmpty()) {
-            announceToMigrations(collection);
+            // A migration copies a result only if it has an oplog entry.
+            changes.noop(
+                    collection.namespace(),
+                    Optional.of(collection.uuid()),
+                    new BsonDocument("msg", new BsonString("upserted on another shard")));
         }
         int from = changes.soFar().size();
         session.addTo(changes, collection.uuid(), transaction.locks());
@@ -82,8 +89,8 @@ final class RetryableStatements implements AutoCloseable {
         }
     }
 
-    /** A migration copies a result only if it has an oplog entry, and waits only for transactions with a document lock. */
-    private void announceToMigrations(CollectionEntry collection) {
+    /** Makes every migration wait for this transaction, because an upsert locks no document in its filter's range. */
+    private void excludeCriticalSections(CollectionEntry collection) {
         lock(collection.ident(), transaction.term().nextRecord(collection));
         Optional<Ownership> current =
                 views.catalog().byIdent(collection.ident()).flatMap(CollectionEntry::ownership);
@@ -91,12 +98,6 @@ final class RetryableStatements implements AutoCloseable {
                 || current.filter(owned -> !owned.blocked().isEmpty()).isPresent()) {
             throw ErrorCode.WRITE_CONFLICT.because("A range of %s is being migrated", collection.namespace());
         }
-        transaction
-                .changes()
-                .noop(
-                        collection.namespace(),
-                        Optional.of(collection.uuid()),
-                        new BsonDocument("msg", new BsonString("upserted on another shard")));
     }
 
     private void lock(int collection, RecordId id) {

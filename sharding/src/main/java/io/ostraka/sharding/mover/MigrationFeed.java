@@ -187,10 +187,13 @@ final class MigrationFeed {
         // A field that the document did not have is not in its row, nor is one that has become part of the key since.
         Optional<byte[]> was = header.documentKey().flatMap(key::keyOfFind);
         boolean wasIn = !isNew && was.map(range::contains).orElse(true);
+        // An insert outside the range can be an upsert whose filter, and therefore its retry, targets the range.
+        if (isIn || wasIn || isNew) {
+            batch.addSession(header);
+        }
         if (!isIn && !wasIn) {
             return;
         }
-        batch.addSession(header);
         boolean stays = isNew || isIn && was.isPresent() && Arrays.equals(was.get(), is.get());
         if (stays) {
             batch.put(row.after().orElseThrow());
