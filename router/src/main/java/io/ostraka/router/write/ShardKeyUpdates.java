@@ -5,8 +5,11 @@ import io.ostraka.command.transaction.ParticipantReply;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.PlacementVersion;
+import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
@@ -65,6 +68,7 @@ public final class ShardKeyUpdates {
      * @return the statement's reply, or empty if nothing was written and it must be routed again
      */
     public Optional<RawDocument> runInTransaction(ShardRequest statement, Operation operation) {
+        Optional<PlacementVersion> before = cachedVersion(operation);
         try (InternalTransaction transaction = services.gather().transactions().startInternal(operation)) {
             RawDocument reply;
             try {
@@ -76,6 +80,10 @@ public final class ShardKeyUpdates {
                 if (RetryLabels.isTransient(error.code()) && !RetryLabels.isRetryable(error.code())) {
                     return Optional.empty();
                 }
+                // If a failover aborted the transaction, the duplicate can be the original, which has since migrated.
+                if (error.code() == ErrorCode.DUPLICATE_KEY && !before.equals(cachedVersion(operation))) {
+                    return Optional.empty();
+                }
                 throw error;
             }
             return transaction
@@ -85,6 +93,10 @@ public final class ShardKeyUpdates {
                             .elements(commit)
                             .build());
         }
+    }
+
+    private Optional<PlacementVersion> cachedVersion(Operation operation) {
+        return services.cache().get(namespace, operation).table().map(RoutingTable::highest);
     }
 
     private RawDocument send(ShardRequest request, Operation operation) {
