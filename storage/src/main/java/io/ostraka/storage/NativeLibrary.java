@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Loads RocksDB's shared library, which the jar unpacks into a file, and deletes that file at once where the system allows it:
  * left to the end of the process it would stay behind each one that is killed, 15 MB every time.
  */
-final class NativeLibrary {
+public final class NativeLibrary {
     private static final Logger LOG = LoggerFactory.getLogger(NativeLibrary.class);
 
     /** Set by operators who unpacked the library themselves. */
@@ -23,7 +23,7 @@ final class NativeLibrary {
 
     private NativeLibrary() {}
 
-    static synchronized void load() {
+    public static synchronized void load() {
         if (loaded) {
             return;
         }

@@ -92,6 +92,12 @@ public final class ReadView implements AutoCloseable {
         return cache().unchangedSince(ident, id.number()) > sequence;
     }
 
+    /** Returns a block's version, or empty if the block may differ from the newest snapshot's. */
+    public Optional<BlockVersion> blockVersion(int ident, long block) {
+        return Optional.of(cache().blockVersion(ident, block))
+                .filter(version -> overlay == null && version.sequence() <= sequence);
+    }
+
     RecordCache cache() {
         return handles.cache();
     }
@@ -106,7 +112,7 @@ public final class ReadView implements AutoCloseable {
         }
     }
 
-    boolean hasOverlay() {
+    public boolean hasOverlay() {
         return overlay != null;
     }
 

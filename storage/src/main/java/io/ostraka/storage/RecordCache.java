@@ -20,6 +20,7 @@ final class RecordCache {
 
     private static final int STRIPES = 4_096;
     private static final int STRIPE_RECORDS = 64;
+    private static final int BLOCK_STRIPES = 16_384;
 
     private final RecordRing[] rings;
     private final long store;
@@ -28,6 +29,9 @@ final class RecordCache {
     private final AtomicLongArray lastWrites = new AtomicLongArray(STRIPES);
     /** By hash of the collection: entries before this sequence number may be covered by a range deletion. */
     private final AtomicLongArray lastDrops = new AtomicLongArray(STRIPES);
+
+    /** By hash of the block: the sequence number from which no record of such a block has changed. */
+    private final AtomicLongArray lastBlockWrites = new AtomicLongArray(BLOCK_STRIPES);
 
     RecordCache(RecordRing[] rings, int store, long capacity) {
         this.rings = rings;
@@ -70,6 +74,12 @@ final class RecordCache {
         return Math.max(lastWrites.get(stripe(ident, number)), lastDrops.get(ident % STRIPES));
     }
 
+    /** Returns the version of a block in the newest snapshot. */
+    BlockVersion blockVersion(int ident, long block) {
+        return new BlockVersion(
+                store, Math.max(lastBlockWrites.get(blockStripe(ident, block)), lastDrops.get(ident % STRIPES)));
+    }
+
     /** Applies a batch that is about to be written at {@code sequence}. One thread at a time. */
     void beforeWrite(Batch batch, long sequence) {
         for (Batch.Write write : batch.writes(Family.RECORDS)) {
@@ -85,6 +95,7 @@ final class RecordCache {
                 int ident = Keys.getInt(write.key(), 0);
                 long number = Keys.getLong(write.key(), Integer.BYTES);
                 lastWrites.set(stripe(ident, number), sequence);
+                lastBlockWrites.set(blockStripe(ident, number / BlockVersion.RECORDS), sequence);
                 ring(number)
                         .put(
                                 store | ident,
@@ -118,5 +129,9 @@ final class RecordCache {
 
     private static int stripe(int ident, long number) {
         return (int) ((ident * 1_531L + number / STRIPE_RECORDS) % STRIPES);
+    }
+
+    private static int blockStripe(int ident, long block) {
+        return (int) ((ident * 6_257L + block) % BLOCK_STRIPES);
     }
 }

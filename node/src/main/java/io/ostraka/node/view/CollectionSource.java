@@ -6,6 +6,7 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.heat.KeySampler;
+import io.ostraka.query.execute.BlockSource;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.query.plan.PlannedIndex;
@@ -178,5 +179,13 @@ public final class CollectionSource implements TailedSource {
             ownsAll = view.hasNoOrphans(collection);
         }
         return ownsAll || View.owns(collection, document);
+    }
+
+    @Override
+    public Optional<BlockSource> blocks() {
+        if (counted) {
+            view.scanned(collection, false);
+        }
+        return Optional.of(new CollectionBlocks(view, collection.ident()));
     }
 }

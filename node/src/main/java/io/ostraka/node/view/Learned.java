@@ -10,4 +10,5 @@ record Learned(
         CollectionScans scans,
         PlanCache plans,
         FoundRecords found,
-        OrphanCheck orphans) {}
+        OrphanCheck orphans,
+        BlockCache blocks) {}

@@ -19,19 +19,18 @@ import org.jspecify.annotations.NullMarked;
 /**
  * Answers a leading {@code $sample} by probing random record numbers. Probes that miss are discarded, so the sample is
  * uniform and has no duplicates.
- *
- * @param rest the pipeline to run on the plan's documents
  */
 @NullMarked
-public record RandomSample(PlanNode plan, Pipeline rest) {
+final class RandomSample {
     /** Bounds the memory of the drawn IDs. */
     private static final int MAX_SIZE = 50_000;
     /** A scan is cheaper than more probes than this fraction of the documents. */
     private static final int DOCUMENTS_PER_PROBE = 10;
 
+    private RandomSample() {}
+
     /** Returns empty if the pipeline does not start with a small sample of a whole collection. */
-    public static Optional<RandomSample> draw(
-            View view, CollectionEntry collection, Selection selection, Pipeline rest) {
+    static Optional<PipelinePlan> draw(View view, CollectionEntry collection, Selection selection, Pipeline rest) {
         FindQuery query = selection.query();
         if (rest.stages().isEmpty()
                 || !(rest.stages().getFirst() instanceof Stage.Sample sample)
@@ -68,7 +67,7 @@ public record RandomSample(PlanNode plan, Pipeline rest) {
         }
         List<Stage> stages = new ArrayList<>(rest.stages());
         stages.set(0, new Stage.Sample(sample.count(), sample.part(), sample.tells(), population));
-        return Optional.of(new RandomSample(
+        return Optional.of(new PipelinePlan(
                 new PlanNode.Fetch(new PlanNode.RandomRecords(List.copyOf(drawn)), Filter.EVERYTHING),
                 new Pipeline(stages)));
     }

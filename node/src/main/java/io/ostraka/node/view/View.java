@@ -179,4 +179,8 @@ public final class View implements AutoCloseable {
     KeySampler.Reader sampler(CollectionEntry collection) {
         return learned.keys().reader(collection);
     }
+
+    BlockCache blocks() {
+        return learned.blocks();
+    }
 }

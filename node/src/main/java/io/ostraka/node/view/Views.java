@@ -21,6 +21,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Opens Views on a member's store. Safe for many threads. */
 public final class Views {
+    /** The heap limit divided by the capacity for time series blocks. */
+    private static final int BLOCK_CACHE_HEAP_SHARE = 32;
+
     private final Engine engine;
     private final Applier applier;
     private final Learned learned;
@@ -36,7 +39,8 @@ public final class Views {
                 new CollectionScans(),
                 new PlanCache(),
                 new FoundRecords(),
-                new OrphanCheck());
+                new OrphanCheck(),
+                new BlockCache(Runtime.getRuntime().maxMemory() / BLOCK_CACHE_HEAP_SHARE));
     }
 
     /** From now on shown beside the collections. */

@@ -151,6 +151,8 @@ public final class Execution implements AutoCloseable {
             boolean keys = told.contains(Metadata.INDEX_KEY);
             Operator operator = switch (node) {
                 case PlanNode.RandomRecords(var ids) -> new Scans.OfList(ids);
+                case PlanNode.BlockGroup blocks ->
+                    new BlockGrouping(blocks, source.blocks().orElseThrow(), context, counters);
                 case PlanNode.Eof _ -> new Operator.Nothing();
                 case PlanNode.CollectionScan scan -> new Scans.OfRecords(scan, source, context, counters);
                 case PlanNode.IndexScan scan -> new Scans.OfEntries(scan, keys, source, context, counters);

@@ -52,6 +52,11 @@ public interface Source {
     /** Whether this shard owns a document. True everywhere where the collection is not sharded. */
     boolean owns(RawDocument document);
 
+    /** Returns the records as blocks, if this source has them. */
+    default Optional<BlockSource> blocks() {
+        return Optional.empty();
+    }
+
     /** Scans several ranges in the given order. Without {@code keys}, only the record IDs of the entries are defined. */
     default Walk<Entry> entries(IndexDefinition index, List<IndexKeyRange> ranges, boolean backwards, boolean keys) {
         Iterator<IndexKeyRange> remaining = ranges.iterator();

@@ -1,8 +1,10 @@
 package io.ostraka.query.expression;
 
 import io.ostraka.core.bson.RawCursor;
+import io.ostraka.query.date.DateUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.bson.BsonDateTime;
 import org.bson.BsonNull;
 import org.bson.BsonString;
@@ -31,14 +33,32 @@ public final class TimeBins {
 
     /** Returns empty unless the expression truncates a top-level field to bins of a constant length. */
     public static Optional<TimeBins> of(Expression expression) {
+        return truncatedField(expression)
+                .filter(_ -> FIXED_UNITS.contains(constant((Expression.Call) expression, 1)))
+                .map(field -> new TimeBins((Expression.Call) expression, field));
+    }
+
+    /** If the expression truncates the field, returns an interval whose multiples include all bin boundaries since 1973. */
+    public static OptionalLong stepMillis(Expression expression, String field) {
+        if (!truncatedField(expression).equals(Optional.of(field))
+                || !(expression instanceof Expression.Call call)
+                || !constant(call, 1).isString()) {
+            return OptionalLong.empty();
+        }
+        DateUnit longest = Function.isOmitted(constant(call, 3)) ? DateUnit.DAY : DateUnit.MINUTE;
+        return OptionalLong.of(
+                Math.min(DateArguments.unit("$dateTrunc", constant(call, 1)).millis(), longest.millis()));
+    }
+
+    /** Returns the top-level field of a {@code $dateTrunc} whose other arguments are constant. */
+    private static Optional<String> truncatedField(Expression expression) {
         return expression instanceof Expression.Call call
                         && call.function().name().equals("$dateTrunc")
                         && call.arguments().getFirst() instanceof Expression.FirstPresent(var choices)
                         && choices.getFirst() instanceof Expression.Field(var path)
                         && path.length() == 1
                         && call.arguments().stream().skip(1).allMatch(Expression.Literal.class::isInstance)
-                        && FIXED_UNITS.contains(constant(call, 1))
-                ? Optional.of(new TimeBins(call, path.text()))
+                ? Optional.of(path.text())
                 : Optional.empty();
     }
 

@@ -30,6 +30,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -105,6 +106,11 @@ public final class GroupExecutor implements BlockingStage {
             BlockingStage.forEach(
                     input, context, group.part() == Stage.Group.Part.COMBINE ? this::combine : this::accumulate);
         }
+        return results();
+    }
+
+    /** Returns the groups. Nothing may be accumulated afterwards. */
+    public Iterator<RawDocument> results() {
         if (!runs.isEmpty()) {
             spill();
             return combined();
@@ -258,7 +264,14 @@ public final class GroupExecutor implements BlockingStage {
         return member;
     }
 
-    private void accumulate(RawDocument document) {
+    /** Lets the caller add values to the accumulators of a document's group. */
+    public void accumulate(RawDocument keyFields, Consumer<Accumulator[]> values) {
+        Member member = memberOf(new Scope(keyFields, context));
+        values.accept(member.fields);
+        account(member);
+    }
+
+    public void accumulate(RawDocument document) {
         Scope scope = new Scope(document, context);
         Member member = memberOf(scope);
 

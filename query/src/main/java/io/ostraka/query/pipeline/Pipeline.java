@@ -488,6 +488,19 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
                 && OWN_DOCUMENTS.contains(String.valueOf(stages.getFirst().firstName()));
     }
 
+    /** Whether unparsed stages mention, at any depth, a stage that reports on a server, such as {@code $collStats}. */
+    public static boolean nestsServerState(List<RawDocument> stages) {
+        for (RawDocument document : stages) {
+            for (RawCursor field = document.cursor(); field.next(); ) {
+                if ((OWN_DOCUMENTS.contains(field.name()) && !field.nameEquals("$documents"))
+                        || ((field.isDocument() || field.isArray()) && nestsServerState(List.of(field.document())))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
     /** Whether a pipeline that is not read yet ends with a stage that writes. */
     public static boolean endsByWriting(List<RawDocument> stages) {
         String last = stages.isEmpty() ? "" : String.valueOf(stages.getLast().firstName());

@@ -2,6 +2,7 @@ package io.ostraka.query.plan;
 
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.column.BlockQuery;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.geo.Near;
 import io.ostraka.query.index.IndexBounds;
@@ -18,6 +19,9 @@ public sealed interface PlanNode {
 
     /** Records that were drawn at random, without their documents. */
     record RandomRecords(List<RecordId> ids) implements PlanNode {}
+
+    /** Filters and groups a time series, from the first to the last block of records. Its rows are the groups. */
+    record BlockGroup(BlockQuery query, long first, long last) implements PlanNode {}
 
     record CollectionScan(Filter filter, boolean backwards) implements PlanNode {}
 
@@ -109,8 +113,14 @@ public sealed interface PlanNode {
     /** What this takes rows from, in order. */
     default List<PlanNode> children() {
         return switch (this) {
-            case Eof _, RandomRecords _, CollectionScan _, IndexScan _, IdLookup _, DistinctScan _, GeoNear _ ->
-                List.of();
+            case Eof _,
+                    RandomRecords _,
+                    BlockGroup _,
+                    CollectionScan _,
+                    IndexScan _,
+                    IdLookup _,
+                    DistinctScan _,
+                    GeoNear _ -> List.of();
             case Or(var inputs) -> inputs;
             case SortMerge(var inputs, var unused) -> inputs;
             case Fetch fetch -> List.of(fetch.input());

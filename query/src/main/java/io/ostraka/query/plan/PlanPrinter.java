@@ -24,6 +24,7 @@ public final class PlanPrinter {
     public static String stage(PlanNode node) {
         return switch (node) {
             case PlanNode.RandomRecords _ -> "MULTI_ITERATOR";
+            case PlanNode.BlockGroup _ -> "BLOCK_GROUP";
             case PlanNode.Eof _ -> "EOF";
             case PlanNode.CollectionScan _ -> "COLLSCAN";
             case PlanNode.IndexScan _ -> "IXSCAN";
@@ -95,6 +96,10 @@ public final class PlanPrinter {
                 filter(document, near.filter());
             }
             case PlanNode.Fetch(var unused, var filter) -> filter(document, filter);
+            case PlanNode.BlockGroup blocks -> {
+                filter(document, blocks.query().filter());
+                document.putAll(blocks.query().group().toBson());
+            }
             case PlanNode.SortMerge(var unused, var by) ->
                 document.put("sortPattern", by.toDocument().toBson());
             case PlanNode.Sort(var unused, var by, var limit) -> {
@@ -235,6 +240,7 @@ public final class PlanPrinter {
             case PlanNode.Project(var unused, var projection, var unused2, var unused3, var unused4, var unused5) ->
                 text.append(' ').append(projection.source().toJson());
             case PlanNode.Eof _,
+                    PlanNode.BlockGroup _,
                     PlanNode.RandomRecords _,
                     PlanNode.ShardingFilter _,
                     PlanNode.Or _,

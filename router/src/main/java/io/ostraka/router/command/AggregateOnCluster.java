@@ -14,6 +14,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.pipeline.Pipeline;
@@ -238,15 +239,37 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
                 .run(
                         namespace,
                         operation,
-                        routing -> open(
-                                namespace.database(),
-                                sent,
-                                pipeline.readsOthers()
-                                        ? services.gather().times().causalSnapshot(operation)
-                                        : Optional.empty(),
-                                pipeline,
-                                routing,
-                                operation));
+                        routing -> pipeline.readsOthers()
+                                ? openJoining(sent, pipeline, routing, operation)
+                                : open(namespace.database(), sent, Optional.empty(), pipeline, routing, operation));
+    }
+
+    private Half openJoining(Sent sent, Pipeline pipeline, Routing routing, Operation operation) {
+        String database = routing.namespace().database();
+        return ColocatedJoins.attempt(
+                        services,
+                        routing,
+                        sent.pipeline(),
+                        operation,
+                        () -> new Half(
+                                openWhole(sent, routing, routing.shards(), operation),
+                                new Pipeline(List.of()),
+                                routing.collation(sent.collation()),
+                                Optional.empty()))
+                .orElseGet(() -> open(
+                        database,
+                        sent,
+                        services.gather().times().causalSnapshot(operation),
+                        pipeline,
+                        routing,
+                        operation));
+    }
+
+    private MergedCursor openWhole(Sent sent, Routing routing, Set<ShardId> shards, Operation operation) {
+        OpenOnShards.Opened opened = opener.open(
+                routing.namespace().database(), shards, shard -> sent.whole(routing, shard), false, operation);
+        services.gather().targets().count(TargetCounters.Kind.AGGREGATE, routing, shards);
+        return new MergedCursor(opened.cursors(), MergedCursor.Shape.PLAIN, services.threads(), services.clock());
     }
 
     private OpenCursor ofCollection(AggregateRequest request, Pipeline pipeline, Sent sent, Operation operation) {
@@ -322,11 +345,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
                 .broadcasts()
                 .target(routing, pipeline.pushdown().filter(), sent.collation(), operation);
         if (target.shards().size() <= 1 && !pipeline.readsOthers()) {
-            OpenOnShards.Opened opened =
-                    opener.open(database, target.shards(), shard -> sent.whole(routing, shard), false, operation);
-            services.gather().targets().count(TargetCounters.Kind.AGGREGATE, routing, target.shards());
-            MergedCursor cursor =
-                    new MergedCursor(opened.cursors(), MergedCursor.Shape.PLAIN, services.threads(), services.clock());
+            MergedCursor cursor = openWhole(sent, routing, target.shards(), operation);
             // Without any shard there are no documents, but a pipeline such as $count may answer all the same.
             return new Half(
                     cursor, target.shards().isEmpty() ? pipeline : new Pipeline(List.of()), collation, snapshot);

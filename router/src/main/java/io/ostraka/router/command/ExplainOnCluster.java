@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * {@code explain} on a cluster: which shards a command goes to, why it goes to all where it does, and what each would
@@ -130,15 +131,23 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
         Namespace namespace = AggregateOnCluster.namespace(request);
         return services.retry().run(namespace, operation, routing -> {
             Target target = Targeter.of(routing, pipeline.pushdown().filter(), request.collation());
-            Pipeline.Split split = target.shards().size() > 1 || pipeline.readsOthers() ? pipeline.split() : null;
-            RawBuilder command = Forward.without(sent, Set.of("pipeline", "cursor", "explain"));
-            command.put(
-                    "pipeline",
-                    Stage.toBson(
-                            split == null ? pipeline.stages() : split.shards().stages()));
-            RawDocument forShards = command.openDocument("cursor").close().build();
-            List<RawDocument> answers = ask(routing, target, forShards, verbosity, operation);
-            return replies.aggregate(target, Optional.ofNullable(split), answers, sent, operation);
+            Function<Optional<Pipeline.Split>, RawDocument> explain = split -> {
+                RawBuilder command = Forward.without(sent, Set.of("pipeline", "cursor", "explain"));
+                command.put(
+                        "pipeline",
+                        Stage.toBson(split.map(Pipeline.Split::shards)
+                                .orElse(pipeline)
+                                .stages()));
+                RawDocument forShards = command.openDocument("cursor").close().build();
+                return replies.aggregate(
+                        target, split, ask(routing, target, forShards, verbosity, operation), sent, operation);
+            };
+            if (!pipeline.readsOthers()) {
+                return explain.apply(target.shards().size() > 1 ? Optional.of(pipeline.split()) : Optional.empty());
+            }
+            return ColocatedJoins.attempt(
+                            services, routing, request.pipeline(), operation, () -> explain.apply(Optional.empty()))
+                    .orElseGet(() -> explain.apply(Optional.of(pipeline.split())));
         });
     }
 

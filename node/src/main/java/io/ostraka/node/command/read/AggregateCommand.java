@@ -22,7 +22,7 @@ import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.command.support.SourceStage;
 import io.ostraka.node.member.QueryContexts;
 import io.ostraka.node.view.CollectionSource;
-import io.ostraka.node.view.RandomSample;
+import io.ostraka.node.view.PipelinePlan;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.watch.ChangeStream;
@@ -206,6 +206,9 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         SnapshotOpener.Opened opened = open(request, pipeline.readsOthers(), operation);
         RunContext context = ForeignReads.in(opened.view(), request.database(), plain);
         try {
+            if (pipeline.readsOthers()) {
+                ForeignReads.checkColocated(request, opened.view(), operation);
+            }
             return new DocumentCursor(stream(request, pipeline, opened, context, operation), opened, puller);
         } catch (RuntimeException e) {
             opened.close();
@@ -233,14 +236,14 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         }
         Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(opened.collection()));
         Selection selection = Selection.of(query(request, pushdown, context.collation()), context);
-        Optional<RandomSample> sample = opened.collection()
-                .flatMap(collection -> RandomSample.draw(opened.view(), collection, selection, pushdown.rest()));
-        if (sample.isPresent()) {
+        Optional<PipelinePlan> special = opened.collection()
+                .flatMap(collection -> PipelinePlan.of(opened.view(), collection, selection, pushdown.rest()));
+        if (special.isPresent()) {
             CollectionSource source =
                     new CollectionSource(opened.view(), opened.collection().orElseThrow());
-            return sample.get()
+            return special.get()
                     .rest()
-                    .open(Execution.open(sample.get().plan(), source, context).documents(), context);
+                    .open(Execution.open(special.get().plan(), source, context).documents(), context);
         }
         DocumentStream documents = opened.collection()
                 .map(collection -> selection.open(opened.view(), collection))

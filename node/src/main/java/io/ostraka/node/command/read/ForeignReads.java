@@ -1,6 +1,9 @@
 package io.ostraka.node.command.read;
 
+import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.ResolvedView;
 import io.ostraka.node.view.CollectionSource;
@@ -33,6 +36,22 @@ public final class ForeignReads implements ForeignCollections {
     /** Returns a context for a snapshot, which must outlive the streams opened from it. */
     public static RunContext in(View view, String database, RunContext context) {
         return context.with(new ForeignReads(view, database, context));
+    }
+
+    /** Refuses a router's pipeline unless this shard holds all documents of each foreign collection. */
+    static void checkColocated(AggregateRequest request, View view, Operation operation) {
+        if (operation.options().shardVersion().isEmpty()) {
+            return;
+        }
+        for (String name : Pipeline.collectionsNamed(request.pipeline())) {
+            Namespace foreign = new Namespace(request.database(), name);
+            if (view.find(foreign)
+                    .filter(entry -> !entry.isView() && entry.ownership().isEmpty())
+                    .isEmpty()) {
+                throw ErrorCode.NAMESPACE_CANNOT_BE_SHARDED.because(
+                        "%s is not an unsharded collection on this shard, so the router must join it", foreign);
+            }
+        }
     }
 
     @Override

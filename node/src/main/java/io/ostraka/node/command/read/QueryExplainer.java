@@ -16,8 +16,8 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.view.CollectionSource;
+import io.ostraka.node.view.PipelinePlan;
 import io.ostraka.node.view.PlanChoice;
-import io.ostraka.node.view.RandomSample;
 import io.ostraka.node.view.Selection;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.execute.Execution;
@@ -122,6 +122,7 @@ public final class QueryExplainer {
                 new Namespace(request.database(), request.collection().orElse("cmd.aggregate"));
         try (SnapshotOpener.Opened opened =
                 reading.open(operation, namespace, each -> pipeline.readsOthers() || each.equals(namespace))) {
+            ForeignReads.checkColocated(request, opened.view(), operation);
             Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(opened.collection()));
             FindQuery query =
                     AggregateCommand.query(request, pushdown, reading.collation(namespace, request.collation()));
@@ -132,19 +133,22 @@ public final class QueryExplainer {
                     opened.view(),
                     request.database(),
                     reading.context(operation).with(query.collation()));
-            CountedPipeline counted = new CountedPipeline(pushdown.rest().withoutWriter(), clock::nanos);
+            Selection selection = Selection.of(query, context);
+            Optional<PipelinePlan> special = opened.collection()
+                    .filter(_ -> !pipeline.hasOwnDocuments())
+                    .flatMap(entry -> PipelinePlan.of(opened.view(), entry, selection, pushdown.rest()));
+            Pipeline rest = special.map(PipelinePlan::rest).orElse(pushdown.rest());
+            CountedPipeline counted = new CountedPipeline(rest.withoutWriter(), clock::nanos);
             BsonArray stages = new BsonArray();
             if (!pipeline.hasOwnDocuments()) {
                 PlanConsumer use = execution -> counted.run(execution.documents(), context);
-                Selection selection = Selection.of(query, context);
                 Optional<PlanChoice> choice = opened.collection()
-                        .map(entry -> RandomSample.draw(opened.view(), entry, selection, pushdown.rest())
-                                .map(sample -> PlanChoice.only(sample.plan()))
+                        .map(entry -> special.map(chosen -> PlanChoice.only(chosen.plan()))
                                 .orElseGet(() -> selection.choose(opened.view(), entry)));
                 stages.add(new BsonDocument("$cursor", parts(opened, namespace, selection, choice, use, verbosity)));
             }
             if (verbosity == QUERY_PLANNER || pipeline.hasOwnDocuments()) {
-                stages.addAll(Stage.toBson(pushdown.rest().stages()));
+                stages.addAll(Stage.toBson(rest.stages()));
             } else {
                 stages.addAll(counted.toBson());
                 stages.addAll(Stage.toBson(pushdown.rest().writer().stream().toList()));
