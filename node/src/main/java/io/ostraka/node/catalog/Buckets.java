@@ -1,5 +1,6 @@
 package io.ostraka.node.catalog;
 
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.timeseries.TimeSeries;
@@ -35,7 +36,7 @@ public record Buckets(CollectionEntry series) {
      * change the shard key, the document stays as it is, because it was routed by that key.
      */
     public static RawDocument normalize(CollectionEntry collection, RawDocument document) {
-        if (!collection.isTimeSeries()) {
+        if (!collection.isTimeSeries() || !hasNestedValue(document)) {
             return document;
         }
         RawDocument sorted = new Buckets(collection).layout().normalize(document);
@@ -46,6 +47,15 @@ public record Buckets(CollectionEntry series) {
                                 owned.key().keyOf(sorted), owned.key().keyOf(document)))
                         .isPresent();
         return changesKey ? document : sorted;
+    }
+
+    private static boolean hasNestedValue(RawDocument document) {
+        for (RawCursor field = document.cursor(); field.next(); ) {
+            if (field.isDocument() || field.isArray()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     CollectionEntry view() {

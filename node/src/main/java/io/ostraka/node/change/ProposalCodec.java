@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CatalogChange;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,13 +27,24 @@ public final class ProposalCodec {
     private ProposalCodec() {}
 
     public static byte[] encode(Proposal proposal) {
-        ProposalSink sink = new ProposalSink(sizeOf(proposal.changes()));
-        sink.raw(VERSION);
-        sink.eight(proposal.reading());
-        for (Change change : proposal.changes()) {
-            encode(sink, change);
+        return new Draft(proposal.changes()).finish(proposal.reading(), List.of());
+    }
+
+    /** A proposal whose first changes are encoded before its clock reading and last changes are known. Single use. */
+    public static final class Draft {
+        private final ProposalSink sink;
+
+        public Draft(List<Change> first) {
+            sink = new ProposalSink(sizeOf(first));
+            sink.raw(VERSION);
+            sink.eight(0);
+            first.forEach(change -> encode(sink, change));
         }
-        return sink.toByteArray();
+
+        public byte[] finish(long reading, List<Change> last) {
+            last.forEach(change -> encode(sink, change));
+            return ByteBuffer.wrap(sink.toByteArray()).putLong(1, reading).array();
+        }
     }
 
     /** About as many bytes as the changes take, so that a sink of that size seldom grows. */

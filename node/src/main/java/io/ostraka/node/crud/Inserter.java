@@ -232,6 +232,9 @@ public final class Inserter {
                     count = changes.records();
                     moreToEvict = count > 0 && parts.capped().evict(present.get(), now, count, bytes, changes);
                 }
+                if (inFlight != null) {
+                    changes.encodeAhead();
+                }
                 // A later document must not commit if an earlier proposal fails.
                 awaitInFlight();
                 recorded.session().addTo(changes, collection.uuid(), locks);

@@ -14,6 +14,8 @@ import io.ostraka.node.change.Change;
 import io.ostraka.node.change.Difference;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.change.OplogRow;
+import io.ostraka.node.change.Proposal;
+import io.ostraka.node.change.ProposalCodec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -41,6 +43,8 @@ public final class ChangeList {
     private Runnable whenApplied = () -> {};
     private long bytes;
     private int records;
+    private Optional<ProposalCodec.Draft> draft = Optional.empty();
+    private int drafted;
 
     /**
      * @param wallMillis for the oplog rows
@@ -431,5 +435,20 @@ public final class ChangeList {
         List<Change> all = new ArrayList<>(changes);
         counts.values().stream().filter(count -> !count.isZero()).forEach(all::add);
         return all;
+    }
+
+    /** Encodes the changes so far, so that a writer can do it while its previous proposal commits. */
+    public void encodeAhead() {
+        draft = Optional.of(new ProposalCodec.Draft(changes));
+        drafted = changes.size();
+    }
+
+    /** Returns the encoded proposal. */
+    byte[] encode(long reading) {
+        List<Change> all = build();
+        Optional<ProposalCodec.Draft> begun = draft;
+        draft = Optional.empty();
+        return begun.map(each -> each.finish(reading, all.subList(drafted, all.size())))
+                .orElseGet(() -> ProposalCodec.encode(new Proposal(reading, all)));
     }
 }

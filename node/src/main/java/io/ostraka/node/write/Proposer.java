@@ -6,8 +6,6 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.change.Proposal;
-import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.lock.LockTables;
 import io.ostraka.replication.Fate;
@@ -163,7 +161,7 @@ public final class Proposer {
     }
 
     private byte[] encode(ChangeList changes) {
-        return ProposalCodec.encode(new Proposal(reading(), changes.build()));
+        return changes.encode(reading());
     }
 
     /** Waits for the fate of changes as {@link #propose} does. */
