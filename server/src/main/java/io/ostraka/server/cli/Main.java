@@ -61,7 +61,7 @@ public final class Main {
     private static ExitCode run(Console console, String command, List<String> arguments) {
         return switch (command) {
             case "cluster", "demo" -> ClusterCommand.run(console, arguments, command.equals("demo"));
-            case "train" -> Training.run(console); // for the launcher
+            case "train" -> Training.run(console, arguments); // for the launcher
             case "lab" -> runTool("io.ostraka.lab.cli.LabCommand", arguments);
             case "backup", "restore" ->
                 runTool(

@@ -106,6 +106,7 @@ final class ServerCommand {
             console.catchSignals(STOP_SECONDS);
             console.abortOnFatalErrors();
             console.onUserSignal(log::rotate);
+            Precompilation.start(console, settings);
             AutoCloseable server = start(process, settings);
             try (HttpEndpoint _ =
                     settings.http().isEmpty() ? null : startHttp(settings.http().get(), process.security(), server)) {
@@ -114,6 +115,7 @@ final class ServerCommand {
                     RunningServer.register(settings.dbpath());
                 }
                 Fork.tellReady(console);
+                HeapTrimmer.start();
                 console.awaitStop();
                 LOG.atInfo().addKeyValue("id", 23138).log("Shutting down");
             } finally {
@@ -151,7 +153,7 @@ final class ServerCommand {
         }
     }
 
-    private ProcessSettings process(ServerSettings settings, ServerLog log, List<String> arguments) {
+    ProcessSettings process(ServerSettings settings, ServerLog log, List<String> arguments) {
         List<String> shown = new ArrayList<>(List.of(program));
         shown.addAll(SecurityOptions.redact(arguments));
         SecuritySettings security = settings.security().load();
@@ -198,6 +200,20 @@ final class ServerCommand {
                 security);
     }
 
+    static MemberProcess startMember(ProcessSettings process, ServerSettings settings, StorageResources resources) {
+        return MemberProcess.start(
+                process,
+                new MemberProcess.Settings(
+                        WithResources.kind(settings.role()),
+                        settings.dbpath(),
+                        settings.replSet().orElse(OWN_SET),
+                        settings.replSet().isPresent(),
+                        resources,
+                        settings.oplog(),
+                        WithResources.orphanDelay(settings),
+                        Balancer.Limits.DEFAULT));
+    }
+
     /** A member and the storage resources of its JVM. */
     private static final class WithResources implements AutoCloseable {
         private final StorageResources resources;
@@ -216,17 +232,7 @@ final class ServerCommand {
                             number(settings, MemberProcess.DISK_RESERVE, StorageLimits.DEFAULT.diskReserveBytes() >> 20)
                                     << 20));
             try {
-                member = MemberProcess.start(
-                        process,
-                        new MemberProcess.Settings(
-                                kind(settings.role()),
-                                settings.dbpath(),
-                                settings.replSet().orElse(OWN_SET),
-                                settings.replSet().isPresent(),
-                                resources,
-                                settings.oplog(),
-                                orphanDelay(settings),
-                                Balancer.Limits.DEFAULT));
+                member = startMember(process, settings, resources);
             } catch (RuntimeException e) {
                 resources.close();
                 throw e;

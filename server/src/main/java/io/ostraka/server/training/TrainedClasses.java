@@ -1,0 +1,97 @@
+package io.ostraka.server.training;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.management.JMException;
+import javax.management.ObjectName;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The list of classes that the training run initialized. The JVM compiles a method from its cached profile only after
+ * every class that the method used has been initialized, so a server initializes them all when it starts.
+ */
+@NullMarked
+public final class TrainedClasses {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TrainedClasses.class);
+
+    /** A line of the JVM's log. Hidden classes, whose names contain a plus sign, do not match. */
+    private static final Pattern INITIALIZING = Pattern.compile("Initializing '([\\w/$]+)'");
+
+    /** The training client's own classes. */
+    private static final List<String> UNUSED = List.of("io.ostraka.server.training.", "org.bson.json.");
+
+    private TrainedClasses() {}
+
+    /** Runs the training and writes the list, in order of initialization. */
+    public static void record(Path list, Runnable training) throws IOException {
+        Path log = Files.createTempFile("ostraka-classes", ".log");
+        try {
+            configureLog(log, "info");
+            training.run();
+            configureLog(log, "off");
+            try (Stream<String> lines = Files.lines(log)) {
+                Files.write(
+                        list,
+                        lines.map(INITIALIZING::matcher)
+                                .filter(Matcher::find)
+                                .map(match -> match.group(1).replace('/', '.'))
+                                .filter(name -> UNUSED.stream().noneMatch(name::startsWith))
+                                .toList());
+            }
+        } finally {
+            Files.deleteIfExists(log);
+        }
+    }
+
+    private static void configureLog(Path log, String level) throws IOException {
+        String[] arguments = {
+            "output=\"file=" + log + "\"", "output_options=\"filecount=0\"", "what=\"class+init=" + level + "\""
+        };
+        try {
+            var _ = ManagementFactory.getPlatformMBeanServer()
+                    .invoke(
+                            new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                            "vmLog",
+                            new Object[] {level.equals("off") ? new String[] {arguments[0], arguments[2]} : arguments},
+                            new String[] {String[].class.getName()});
+        } catch (JMException e) {
+            throw new IOException("This JVM cannot log class initialization", e);
+        }
+    }
+
+    /**
+     * Initializes the wanted classes and returns their number. An unreadable or outdated list only slows the warm-up.
+     * Call this before other threads start: two threads that initialize mutually dependent classes can deadlock.
+     */
+    public static int initialize(Path list, Predicate<String> wanted) {
+        int count = 0;
+        try {
+            for (String name : Files.readAllLines(list)) {
+                count += wanted.test(name) && initialize(name) ? 1 : 0;
+            }
+        } catch (IOException e) {
+            LOG.warn("Cannot read {}; code will be compiled as requests need it", list, e);
+        }
+        return count;
+    }
+
+    private static boolean initialize(String name) {
+        try {
+            var _ = Class.forName(name);
+            return true;
+        } catch (ClassNotFoundException | LinkageError e) {
+            LOG.debug("Skipped the trained class {}", name, e);
+            return false;
+        }
+    }
+}

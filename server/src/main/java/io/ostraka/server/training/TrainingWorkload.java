@@ -1,0 +1,177 @@
+package io.ostraka.server.training;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.time.Clock;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+
+/** Sends common requests to a router and to unsharded replica sets at the same time. */
+@NullMarked
+public final class TrainingWorkload {
+
+    private static final int ROUTER_CLIENTS = 4;
+    private static final int DIRECT_CLIENTS = 2;
+    private static final int TRANSACTION_EVERY = 50;
+    private static final int MAINTENANCE_EVERY = 800;
+    private static final List<String> ROUTED = List.of("plain", "byId", "byId", "byAccount", "byAccount");
+    private static final List<String> DIRECT = List.of("plain");
+    private static final BsonDocument TRANSFER =
+            BsonDocument.parse("{update: '#collection', updates: [{q: {_id: '#id'}, u: {$inc: {version: 1}}}]}");
+    private static final BsonDocument COMMIT = BsonDocument.parse("{commitTransaction: 1, $db: 'admin'}");
+
+    private final Map<String, String> errors = new ConcurrentHashMap<>();
+
+    private TrainingWorkload() {}
+
+    /**
+     * Runs each client while {@code proceed} accepts its round number.
+     *
+     * @param router the router of a cluster with the shards {@code shard0} and {@code shard1}
+     * @return the last error reply to each command that failed
+     */
+    public static Map<String, String> run(String router, List<String> primaries, IntPredicate proceed) {
+        TrainingWorkload workload = new TrainingWorkload();
+        List<CompletableFuture<Void>> clients = new ArrayList<>();
+        workload.start(router, ROUTED, ROUTER_CLIENTS, proceed, clients);
+        primaries.forEach(primary -> workload.start(primary, DIRECT, DIRECT_CLIENTS, proceed, clients));
+        clients.forEach(CompletableFuture::join);
+        return workload.errors;
+    }
+
+    /** Initiates a replica set and returns its primary. */
+    public static String initiate(String name, List<String> hosts) {
+        List<String> members = hosts.stream()
+                .map(host -> "{_id: " + hosts.indexOf(host) + ", host: '" + host + "'}")
+                .toList();
+        try (TrainingConnection connection = new TrainingConnection(hosts.getFirst(), new UUID(2, 0))) {
+            RawDocument reply = connection.run(BsonDocument.parse(
+                    "{replSetInitiate: {_id: '" + name + "', members: " + members + "}, $db: 'admin'}"));
+            for (int attempt = 0; attempt < 600; attempt++) {
+                if (connection.run(BsonDocument.parse("{hello: 1}")).get("primary") instanceof BsonString primary) {
+                    return primary.getValue();
+                }
+                Clock.SYSTEM.pause(Duration.ofMillis(50).toNanos());
+            }
+            throw new IOException("The replica set elected no primary after " + reply);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void start(
+            String address,
+            List<String> collections,
+            int count,
+            IntPredicate proceed,
+            List<CompletableFuture<Void>> clients) {
+        CompletableFuture<Void> prepared =
+                spawn(address, -1, collections, (connection, requests) -> prepare(connection, requests, collections));
+        for (int i = 0; i < count; i++) {
+            int number = i;
+            clients.add(prepared.thenCompose(_ -> spawn(address, number, collections, (connection, requests) -> {
+                for (int round = 1; proceed.test(round); round++) {
+                    send(connection, requests.next());
+                    if (round % TRANSACTION_EVERY == 0) {
+                        connection.transact(List.of(requests.fill(TRANSFER), requests.fill(TRANSFER), COMMIT.clone()));
+                    }
+                    if (number == 0 && round % MAINTENANCE_EVERY == 0) {
+                        maintain(connection, collections, round / MAINTENANCE_EVERY);
+                    }
+                }
+            })));
+        }
+    }
+
+    private interface Client {
+        void run(TrainingConnection connection, TrainingRequests requests) throws IOException;
+    }
+
+    private static CompletableFuture<Void> spawn(String address, int number, List<String> collections, Client client) {
+        return CompletableFuture.runAsync(
+                () -> {
+                    try (TrainingConnection connection = new TrainingConnection(address, new UUID(1, number))) {
+                        client.run(connection, new TrainingRequests(new SplittableRandom(number), number, collections));
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                Thread.ofPlatform().name("training")::start);
+    }
+
+    private void prepare(TrainingConnection connection, TrainingRequests requests, List<String> collections)
+            throws IOException {
+        send(connection, "{hello: 1, helloOk: true, client: {driver: {name: 'training', version: '1'}}}");
+        List<String> loaded = new ArrayList<>(collections.stream().distinct().toList());
+        if (collections.equals(ROUTED)) {
+            send(connection, "{balancerStop: 1, $db: 'admin'}");
+            send(connection, "{enableSharding: 'training', primaryShard: 'shard0', $db: 'admin'}");
+            send(connection, "{shardCollection: 'training.byId', key: {_id: 'hashed'}, $db: 'admin'}");
+            send(connection, "{shardCollection: 'training.byAccount', key: {account: 'hashed'}, $db: 'admin'}");
+            send(connection, "{shardCollection: 'training.moved', key: {_id: 1}, $db: 'admin'}");
+        }
+        loaded.add("moved");
+        for (String name : loaded) {
+            send(
+                    connection,
+                    "{createIndexes: '" + name
+                            + "', indexes: [{key: {account: 1, at: -1}, name: 'account'}, {key: {amount: 1}, name: 'amount'}]}");
+            send(
+                    connection,
+                    BsonDocument.parse("{insert: '" + name + "', ordered: false}")
+                            .append(
+                                    "documents",
+                                    TrainingRequests.array(TrainingRequests.DOCUMENTS, requests::document)));
+        }
+        send(
+                connection,
+                "{create: 'summaries', viewOn: '" + collections.getLast()
+                        + "', pipeline: [{$project: {amount: 1, lines: {$size: '$lines'}}}]}");
+        send(connection, "{create: 'series', timeseries: {timeField: 'at', metaField: 'source'}}");
+        send(connection, "{createIndexes: 'counters', indexes: [{key: {name: 1}, name: 'name', unique: true}]}");
+        send(
+                connection,
+                "{createIndexes: 'places', indexes: [{key: {at: '2dsphere'}, name: 'at'}, {key: {name: 'text'}, name: 'name'}]}");
+        BsonDocument place = BsonDocument.parse("{at: '#point', name: '#text'}");
+        send(
+                connection,
+                BsonDocument.parse("{insert: 'places'}")
+                        .append(
+                                "documents",
+                                TrainingRequests.array(TrainingRequests.DOCUMENTS, _ -> requests.fill(place))));
+    }
+
+    /** Builds an index and migrates a chunk. */
+    private void maintain(TrainingConnection connection, List<String> collections, int turn) throws IOException {
+        send(connection, "{createIndexes: 'moved', indexes: [{key: {state: 1, amount: -1}, name: 'built'}]}");
+        send(connection, "{dropIndexes: 'moved', index: 'built'}");
+        if (collections.equals(ROUTED)) {
+            send(
+                    connection,
+                    "{moveRange: 'training.moved', min: {_id: {$minKey: 1}}, max: {_id: {$maxKey: 1}}, "
+                            + "toShard: 'shard" + turn % 2 + "', waitForDelete: true, $db: 'admin'}");
+        }
+    }
+
+    private void send(TrainingConnection connection, String command) throws IOException {
+        send(connection, BsonDocument.parse(command));
+    }
+
+    private void send(TrainingConnection connection, BsonDocument command) throws IOException {
+        RawDocument reply = connection.run(command);
+        if (reply.find("errmsg") != null || reply.find("writeErrors") != null) {
+            errors.put(command.getFirstKey(), reply.toString());
+        }
+    }
+}

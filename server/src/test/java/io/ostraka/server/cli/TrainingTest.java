@@ -1,0 +1,14 @@
+package io.ostraka.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class TrainingTest {
+
+    /** A request that fails would train the error path instead of its own. */
+    @Test
+    void everyRequestSucceeds() {
+        assertThat(Training.train(new Console(), round -> round <= 150)).isEmpty();
+    }
+}

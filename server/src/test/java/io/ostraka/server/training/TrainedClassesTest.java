@@ -1,0 +1,30 @@
+package io.ostraka.server.training;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Exchanger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TrainedClassesTest {
+
+    @Test
+    void listsTheClassesThatTheTrainingInitializes(@TempDir Path directory) throws IOException {
+        Path list = directory.resolve("classes");
+        TrainedClasses.record(list, () -> assertThat(new Exchanger<String>()).isNotNull());
+        assertThat(Files.readAllLines(list)).contains(Exchanger.class.getName());
+    }
+
+    @Test
+    void skipsUnwantedAndMissingClasses(@TempDir Path directory) throws IOException {
+        Path list = Files.write(directory.resolve("classes"), List.of("java.util.BitSet", "no.Such", "java.time.Year"));
+        assertThat(TrainedClasses.initialize(list, name -> !name.startsWith("java.time.")))
+                .isOne();
+        assertThat(TrainedClasses.initialize(directory.resolve("absent"), _ -> true))
+                .isZero();
+    }
+}
