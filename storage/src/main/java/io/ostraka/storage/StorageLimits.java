@@ -38,7 +38,17 @@ public record StorageLimits(
 
     /** Returns the record cache's share. Blocks get less because the operating system caches their files too. */
     long recordCacheBytes() {
-        return (blockCacheBytes - writeBufferBytes) / 8 * 7;
+        return readCacheBytes() / 8 * 7;
+    }
+
+    /** Returns the capacity of RocksDB's cache, to which the write buffers are charged. */
+    long rocksCacheBytes() {
+        return writeBufferBytes + readCacheBytes() - recordCacheBytes();
+    }
+
+    /** Like MongoDB's, the caches fill four fifths of the setting. The rest covers their indexes and fragmentation. */
+    private long readCacheBytes() {
+        return Math.max(0, blockCacheBytes / 5 * 4 - writeBufferBytes);
     }
 
     public StorageLimits withDiskReserve(long bytes) {

@@ -27,8 +27,7 @@ public final class StorageResources implements AutoCloseable {
         // Index and filter blocks can take a megabyte each, so small machines get few, large partitions.
         int partitionBits = Math.clamp(
                 Integer.SIZE - Integer.numberOfLeadingZeros(Runtime.getRuntime().availableProcessors()), 2, 6);
-        cache = new LRUCache(
-                limits.blockCacheBytes() - limits.recordCacheBytes(), partitionBits, false, PROTECTED_SHARE);
+        cache = new LRUCache(limits.rocksCacheBytes(), partitionBits, false, PROTECTED_SHARE);
         long indexBytes =
                 Math.min(limits.recordCacheBytes() / 24, Runtime.getRuntime().maxMemory() / 32);
         Arrays.setAll(rings, _ -> new RecordRing(limits.recordCacheBytes() / rings.length, indexBytes / rings.length));

@@ -7,6 +7,7 @@ import com.mongodb.client.model.InsertManyOptions;
 import io.ostraka.bench.processes.ProcessCluster;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import org.bson.Document;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.NullMarked;
 record Deployment(ProcessCluster processes, MongoClient client, boolean sharded) {
     static Deployment start(ProcessCluster processes, String shape) throws IOException {
         String[] cache = {"--wiredTigerCacheSizeGB", "1"};
+        processes.precompile();
+        long start = System.nanoTime();
         MongoClient client = switch (shape) {
             case "member" -> processes.startUnsharded(1, cache);
             case "replicas" -> processes.startUnsharded(3, cache);
@@ -24,6 +27,14 @@ record Deployment(ProcessCluster processes, MongoClient client, boolean sharded)
         };
         Deployment deployment = new Deployment(processes, client, shape.equals("shards"));
         deployment.reset();
+        long ready = System.nanoTime();
+        // Ostraka precompiles after it starts, which would slow both sides.
+        processes.awaitIdle();
+        System.out.printf(
+                Locale.ROOT,
+                "Ready after %.1f s, idle after %.1f s%n",
+                (ready - start) / 1e9,
+                (System.nanoTime() - start) / 1e9);
         return deployment;
     }
 

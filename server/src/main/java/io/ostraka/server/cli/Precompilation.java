@@ -1,9 +1,11 @@
 package io.ostraka.server.cli;
 
 import io.ostraka.server.options.ServerSettings;
+import io.ostraka.server.training.SynchronousC1;
 import io.ostraka.server.training.TrainedClasses;
 import io.ostraka.storage.NativeLibrary;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -13,6 +15,9 @@ final class Precompilation {
 
     /** The property that names the list of trained classes. */
     private static final String CLASS_LIST = "ostraka.precompile";
+
+    /** Long enough for the JVM to request all compilations, even on busy processors. */
+    private static final Duration QUEUEING_TIME = Duration.ofSeconds(15);
 
     private static final List<String> MEMBER_PACKAGES = List.of(
             "io.ostraka.node.",
@@ -37,6 +42,7 @@ final class Precompilation {
             // RocksDB's classes would otherwise load the library themselves and leave its file behind.
             NativeLibrary.load();
         }
+        SynchronousC1.enableFor(QUEUEING_TIME);
         var _ = TrainedClasses.initialize(Path.of(list), name -> unused.stream().noneMatch(name::startsWith));
     }
 }

@@ -13,10 +13,13 @@ public final class CacheSize {
 
     private CacheSize() {}
 
-    /** The default follows the heap limit, which the JVM derives from the machine, the container or {@code -XX:MaxRAM}. */
+    /**
+     * The default follows the heap limit, which the JVM derives from the machine, the container or {@code -XX:MaxRAM}. It
+     * allows for the caches filling only four fifths of it.
+     */
     public static long standard() {
         long heap = Runtime.getRuntime().maxMemory();
-        return Math.max(MIN_BYTES, Math.min(heap / 4 * 3, (physicalBytes() - heap) / 2));
+        return Math.max(MIN_BYTES, Math.min(heap / 4 * 3, (physicalBytes() - heap) / 2) / 4 * 5);
     }
 
     static long of(Given given) {

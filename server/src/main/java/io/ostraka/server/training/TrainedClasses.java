@@ -1,7 +1,6 @@
 package io.ostraka.server.training;
 
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -9,8 +8,6 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.management.JMException;
-import javax.management.ObjectName;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,9 +33,10 @@ public final class TrainedClasses {
     public static void record(Path list, Runnable training) throws IOException {
         Path log = Files.createTempFile("ostraka-classes", ".log");
         try {
-            configureLog(log, "info");
+            String output = "output=\"file=" + log + "\"";
+            JvmCommands.run("vmLog", output, "output_options=\"filecount=0\"", "what=\"class+init=info\"");
             training.run();
-            configureLog(log, "off");
+            JvmCommands.run("vmLog", output, "what=\"class+init=off\"");
             try (Stream<String> lines = Files.lines(log)) {
                 Files.write(
                         list,
@@ -50,22 +48,6 @@ public final class TrainedClasses {
             }
         } finally {
             Files.deleteIfExists(log);
-        }
-    }
-
-    private static void configureLog(Path log, String level) throws IOException {
-        String[] arguments = {
-            "output=\"file=" + log + "\"", "output_options=\"filecount=0\"", "what=\"class+init=" + level + "\""
-        };
-        try {
-            var _ = ManagementFactory.getPlatformMBeanServer()
-                    .invoke(
-                            new ObjectName("com.sun.management:type=DiagnosticCommand"),
-                            "vmLog",
-                            new Object[] {level.equals("off") ? new String[] {arguments[0], arguments[2]} : arguments},
-                            new String[] {String[].class.getName()});
-        } catch (JMException e) {
-            throw new IOException("This JVM cannot log class initialization", e);
         }
     }
 
