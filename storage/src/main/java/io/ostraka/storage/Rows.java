@@ -14,6 +14,7 @@ import org.rocksdb.RocksIterator;
 public final class Rows implements AutoCloseable {
     private static final long SLOW_SEEK_NANOS = 20_000;
     private static final int KEY_BUFFER_BYTES = 64;
+    private static final byte[] EMPTY = new byte[0];
 
     private final ReadView view;
     private final Family family;
@@ -191,6 +192,12 @@ public final class Rows implements AutoCloseable {
         return laid != null && laid.value() != null
                 ? laid.value()
                 : view.values().read(this::copyValue);
+    }
+
+    /** Returns the current value. Faster than {@link #value} for values that are mostly empty, as those of indexes are. */
+    public synchronized byte[] shortValue() {
+        check();
+        return laid == null && iterator.value(keyBuffer) == 0 ? EMPTY : value();
     }
 
     private synchronized int copyValue(byte[] buffer) {

@@ -17,6 +17,7 @@ import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.UniqueCheck;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
+import io.ostraka.replication.Fate;
 import io.ostraka.storage.RecordScan;
 import io.ostraka.storage.RecordStore;
 import java.util.ArrayDeque;
@@ -24,12 +25,13 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Adds the existing documents to an index that writers already maintain. It computes the keys of a large batch without
  * locks, then locks the documents and recomputes only those that changed. Each proposal records the progress, so that a
- * new primary resumes there. Single-use.
+ * new primary resumes there. A batch is scanned while the previous one commits. Single-use.
  */
 @NullMarked
 final class IndexBuild {
@@ -60,20 +62,29 @@ final class IndexBuild {
     void run() {
         scanned =
                 IndexWriter.find(parts.views().catalog().get(namespace), ident).scanned();
+        Runnable awaitPrevious = () -> {};
         while (!ended || !contended.isEmpty()) {
             operation.checkAlive();
             LockSet locks = parts.terms().current().locks().begin().collection(namespace, false, operation);
             boolean proposed = false;
             try {
                 ChangeList changes = nextBatch(locks);
+                if (changes.isEmpty()) {
+                    continue;
+                }
+                changes.encodeAhead();
+                // A batch records its position only after the previous one has committed.
+                awaitPrevious.run();
                 proposed = true;
-                parts.proposer().propose(locks, changes, operation);
+                CompletableFuture<Fate> fate = parts.proposer().submit(locks, changes, operation);
+                awaitPrevious = () -> parts.proposer().await(locks, fate, changes, operation);
             } finally {
                 if (!proposed) {
                     locks.close();
                 }
             }
         }
+        awaitPrevious.run();
     }
 
     private ChangeList nextBatch(LockSet locks) {

@@ -58,7 +58,9 @@ final class IndexRangeScan implements Source.Walk<Source.Entry> {
         }
         inRange = true;
         return new Source.Entry(
-                keys ? IndexStore.keyString(key) : NOT_READ, keys ? rows.value() : NOT_READ, IndexStore.recordId(key));
+                keys ? IndexStore.keyString(key) : NOT_READ,
+                keys ? rows.shortValue() : NOT_READ,
+                IndexStore.recordId(key));
     }
 
     @Override

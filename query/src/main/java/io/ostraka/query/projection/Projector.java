@@ -50,17 +50,32 @@ public final class Projector {
     }
 
     private RawDocument keep(RawDocument document) {
+        RawCursor field = document.cursor();
+        while (field.next()) {
+            if (!isKept(field)) {
+                return keepOnly(document);
+            }
+        }
+        return document;
+    }
+
+    private RawDocument keepOnly(RawDocument document) {
         RawBuilder out = new RawBuilder(Math.min(document.size(), 128));
         for (RawCursor field = document.cursor(); field.next(); ) {
-            boolean kept = Metadata.isField(field);
-            for (int i = 0; i < keptNames.length && !kept; i++) {
-                kept = field.nameEquals(keptNames[i]);
-            }
-            if (kept) {
+            if (isKept(field)) {
                 out.element(field);
             }
         }
         return out.build();
+    }
+
+    private boolean isKept(RawCursor field) {
+        for (String name : keptNames) {
+            if (field.nameEquals(name)) {
+                return true;
+            }
+        }
+        return Metadata.isField(field);
     }
 
     /** @param filter the query whose matches a positional projection shows */
