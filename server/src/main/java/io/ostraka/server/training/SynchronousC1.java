@@ -1,5 +1,6 @@
 package io.ostraka.server.training;
 
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ public final class SynchronousC1 {
         try {
             JvmCommands.run("compilerDirectivesRemove");
         } catch (IOException e) {
-            LOG.warn("Cannot remove a compiler directive", e);
+            LogEvent.log(LOG.atWarn(), 20_000_484, "Cannot remove a compiler directive", e);
         }
     }
 }

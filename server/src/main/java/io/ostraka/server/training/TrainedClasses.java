@@ -1,5 +1,6 @@
 package io.ostraka.server.training;
 
+import io.ostraka.core.log.LogEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +63,7 @@ public final class TrainedClasses {
                 count += wanted.test(name) && initialize(name) ? 1 : 0;
             }
         } catch (IOException e) {
-            LOG.warn("Cannot read {}; code will be compiled as requests need it", list, e);
+            LogEvent.log(LOG.atWarn(), 20_000_485, "Cannot read {path}, so precompilation is incomplete", list);
         }
         return count;
     }
