@@ -5,7 +5,7 @@ import io.ostraka.core.check.Check;
 /**
  * Bounds of what all engines of one process use together.
  *
- * @param blockCacheBytes memory for cached blocks, cached records and write buffers together
+ * @param blockCacheBytes the cache size, of which blocks, records and write buffers together fill four fifths
  * @param writeBufferBytes memory for what is written and not yet flushed, over all engines
  * @param memtableBytes when one family of one engine is flushed
  * @param journalBytes when old write-ahead logs force a flush, for one engine

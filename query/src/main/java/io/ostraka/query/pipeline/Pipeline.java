@@ -469,7 +469,7 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
         return sort;
     }
 
-    /** Whether a stage reads another collection, so that no shard alone can run it. */
+    /** Whether a stage reads another collection. */
     @Override
     public boolean readsOthers() {
         return stages.stream().anyMatch(Stage::readsOthers);

@@ -42,7 +42,7 @@ import org.bson.BsonTimestamp;
 
 /**
  * {@code aggregate} on a cluster. One shard runs the whole pipeline; of several, each runs the first half and the second
- * runs here, on their documents merged by the order they come in.
+ * runs here, on their documents merged by the order they come in. Joins run here unless they are {@link ColocatedJoins}.
  */
 final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
     private final ClusterServices services;
