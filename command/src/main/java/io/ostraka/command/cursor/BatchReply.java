@@ -24,6 +24,9 @@ public final class BatchReply {
     /** The approximate size of the reply around a single document. */
     private static final int OVERHEAD = 64;
 
+    /** The type, name and terminator that precede a document in the array, at most. */
+    private static final int ELEMENT_BYTES = 9;
+
     /** A router holds one batch per shard for each of its cursors. */
     private static final int ROUTED_BYTES = 1 << 20;
 
@@ -80,7 +83,7 @@ public final class BatchReply {
      * nested for any batch.
      */
     public boolean add(RawDocument document) {
-        if (count >= maxDocuments || count > 0 && bytes + document.size() > maxBytes) {
+        if (count >= maxDocuments || count > 0 && bytes + ELEMENT_BYTES + document.size() > maxBytes) {
             return false;
         }
         if (count > 0 && memory != null) {
@@ -100,7 +103,7 @@ public final class BatchReply {
             reply.expect(document.size() + OVERHEAD + namespace.length());
         }
         reply.put(Integer.toString(count++), document);
-        bytes += document.size();
+        bytes += document.size() + ELEMENT_BYTES;
         return true;
     }
 

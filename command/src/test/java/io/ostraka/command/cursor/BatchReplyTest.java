@@ -24,4 +24,15 @@ class BatchReplyTest {
                 .isInstanceOfSatisfying(
                         CommandException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.BSON_OBJECT_TOO_LARGE));
     }
+
+    @Test
+    void theNamesOfManySmallDocumentsCountTowardsTheLimit() {
+        BatchReply reply = BatchReply.next("db.c", Integer.MAX_VALUE);
+        RawDocument small = ofBytes(1);
+        boolean added = true;
+        while (added) {
+            added = reply.add(small);
+        }
+        assertThat(reply.finish(1).size()).isBetween(BatchReply.MAX_BYTES / 2, BatchReply.MAX_DOCUMENT_BYTES);
+    }
 }

@@ -128,8 +128,10 @@ public final class RawDocument {
     /** The same bytes, not the same meaning: 1 and 1.0 differ. */
     @Override
     public boolean equals(Object other) {
-        return other instanceof RawDocument that
-                && Arrays.equals(bytes, offset, offset + size(), that.bytes, that.offset, that.offset + that.size());
+        return this == other
+                || (other instanceof RawDocument that
+                        && Arrays.equals(
+                                bytes, offset, offset + size(), that.bytes, that.offset, that.offset + that.size()));
     }
 
     @Override
