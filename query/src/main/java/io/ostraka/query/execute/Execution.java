@@ -9,6 +9,7 @@ import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.Work;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -145,9 +146,10 @@ public final class Execution implements AutoCloseable {
     /** Opens operators, inputs first. */
     private record Opening(Source source, RunContext context, Set<Metadata> told) {
         private Source.Walk<Row> open(PlanNode node, NodeCounters counters) {
-            List<Source.Walk<Row>> inputs = node.children().stream()
-                    .map(child -> open(child, counters.child(child)))
-                    .toList();
+            List<Source.Walk<Row>> inputs = new ArrayList<>(1);
+            for (PlanNode child : node.children()) {
+                inputs.add(open(child, counters.child(child)));
+            }
             boolean keys = told.contains(Metadata.INDEX_KEY);
             Operator operator = switch (node) {
                 case PlanNode.RandomRecords(var ids) -> new Scans.OfList(ids);

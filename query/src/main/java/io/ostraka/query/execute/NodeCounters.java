@@ -89,14 +89,20 @@ public final class NodeCounters {
 
     /** Index entries looked at by this node and those below. */
     public long keysExamined() {
-        return keysExamined
-                + children.stream().mapToLong(NodeCounters::keysExamined).sum();
+        long sum = keysExamined;
+        for (NodeCounters child : children) {
+            sum += child.keysExamined();
+        }
+        return sum;
     }
 
     /** Documents looked at by this node and those below. */
     public long docsExamined() {
-        return docsExamined
-                + children.stream().mapToLong(NodeCounters::docsExamined).sum();
+        long sum = docsExamined;
+        for (NodeCounters child : children) {
+            sum += child.docsExamined();
+        }
+        return sum;
     }
 
     /** What it has looked at to give what it gave, itself or through those below; at least as much. */

@@ -92,8 +92,10 @@ public record IndexBounds(List<IndexField> over, List<Intervals> fields, int bou
 
     /** Of intervals that are known. */
     static IndexBounds of(List<IndexField> fields, List<Intervals> intervals, int rangesMax) {
-        if (intervals.stream().anyMatch(Intervals::isNone)) {
-            return new IndexBounds(fields, intervals, 0, List.of());
+        for (Intervals each : intervals) {
+            if (each.isNone()) {
+                return new IndexBounds(fields, intervals, 0, List.of());
+            }
         }
         int bounded = 0;
         long points = 1;

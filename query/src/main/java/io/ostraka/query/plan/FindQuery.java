@@ -9,7 +9,6 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.projection.Projection;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.sort.SortPattern;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
@@ -192,8 +191,8 @@ public record FindQuery(
 
     /** All that must be known of the documents beside what is in them. */
     public Set<Metadata> metadata() {
-        Set<Metadata> all = new HashSet<>(told);
-        all.addAll(sort.metadata());
+        Set<Metadata> all = sort.metadata();
+        all.addAll(told);
         projection.ifPresent(each -> all.addAll(each.metadata()));
         return all;
     }

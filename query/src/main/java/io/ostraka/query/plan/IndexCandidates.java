@@ -18,9 +18,8 @@ import io.ostraka.query.index.IndexField;
 import io.ostraka.query.index.WildcardBounds;
 import io.ostraka.query.run.QueryLimits;
 import io.ostraka.query.sort.SortPattern;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 import org.bson.BsonNull;
 import org.bson.BsonType;
 import org.bson.BsonUndefined;
@@ -171,12 +170,14 @@ final class IndexCandidates {
             return Candidate.Direction.UNSORTED;
         }
         int at = bounds.leadingPoints();
-        Set<FieldPath> fixed = fields.subList(0, at).stream()
-                .filter(IndexField::isValue)
-                .map(IndexField::path)
-                .collect(Collectors.toSet());
-        if ((multikey & (1L << at) - 1) != 0) {
-            fixed = Set.of(); // an array with the value may have others, and sorts by them
+        List<FieldPath> fixed = new ArrayList<>(at);
+        // An array that contains the value may contain others, and sorts by them.
+        if ((multikey & (1L << at) - 1) == 0) {
+            for (IndexField field : fields.subList(0, at)) {
+                if (field.isValue()) {
+                    fixed.add(field.path());
+                }
+            }
         }
         Boolean backwards = null;
         for (SortPattern.Part part : wanted) {

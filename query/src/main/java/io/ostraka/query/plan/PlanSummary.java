@@ -49,6 +49,11 @@ public final class PlanSummary {
 
     /** Whether it sorts rows itself. */
     public static boolean sorts(PlanNode plan) {
-        return plan instanceof PlanNode.Sort || plan.children().stream().anyMatch(PlanSummary::sorts);
+        for (PlanNode child : plan.children()) {
+            if (sorts(child)) {
+                return true;
+            }
+        }
+        return plan instanceof PlanNode.Sort;
     }
 }

@@ -191,8 +191,10 @@ public final class Planner {
         for (PlannedIndex index : candidates.indexes()) {
             for (Candidate candidate : candidates.candidates(index)) {
                 if (candidates.isUsable(candidate)) {
-                    if (candidate.bounds().fields().stream().anyMatch(Intervals::isNone)) {
-                        return List.of(end.finish(new PlanNode.Eof(), true));
+                    for (Intervals field : candidate.bounds().fields()) {
+                        if (field.isNone()) {
+                            return List.of(end.finish(new PlanNode.Eof(), true));
+                        }
                     }
                     if (candidate.bounds().bounded() > 0 || candidate.isSorted()) {
                         usable.add(candidate);
@@ -205,7 +207,9 @@ public final class Planner {
             return List.of(over(usable.getFirst()));
         }
         List<PlanNode> plans = new ArrayList<>();
-        usable.stream().limit(CANDIDATES_MAX).forEach(candidate -> plans.add(over(candidate)));
+        for (Candidate candidate : usable.subList(0, Math.min(usable.size(), CANDIDATES_MAX))) {
+            plans.add(over(candidate));
+        }
         List<PlanNode> disjunctions = unions.plans();
         boolean bounds = !usable.isEmpty() && usable.getFirst().bounds().bounded() > 0;
         plans.addAll(bounds || !usable.isEmpty() && query.limit() > 0 ? plans.size() : 0, disjunctions);
@@ -284,7 +288,8 @@ public final class Planner {
     }
 
     private boolean isCovered(Candidate candidate) {
-        return candidate.multikey() == 0
+        return (query.projection().isPresent() || query.read().isPresent())
+                && candidate.multikey() == 0
                 && candidate.index().definition().isOrdered()
                 && candidate.index().definition().collation().isSimple() // others hold no strings, only their places
                 && holdsShardKey(candidate)

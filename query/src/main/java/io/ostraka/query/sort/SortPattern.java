@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
@@ -95,12 +96,12 @@ public record SortPattern(List<Part> parts) {
         return new Part(FieldPath.of(metadata.field()), metadata.isDescending());
     }
 
-    /** What of documents it sorts by beside what is in them. */
+    /** Returns the metadata that it sorts by, in a new mutable set. */
     public Set<Metadata> metadata() {
         Set<Metadata> found = EnumSet.noneOf(Metadata.class);
-        for (Metadata each : Metadata.values()) {
-            if (parts.stream().anyMatch(part -> part.path.text().equals(each.field()))) {
-                found.add(each);
+        for (Part part : parts) {
+            if (Metadata.isField(part.path.text())) {
+                Metadata.of(new BsonString(part.path.text().substring(1))).ifPresent(found::add);
             }
         }
         return found;
