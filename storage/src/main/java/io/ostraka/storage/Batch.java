@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.NullMarked;
 import org.rocksdb.WriteBatch;
@@ -76,38 +77,55 @@ public final class Batch implements AutoCloseable {
             size += (varintBytes(familyIds.applyAsInt(family)) - 1L)
                     * writes(family).size();
         }
-        ByteBuffer out = ByteBuffer.allocate(Math.toIntExact(size))
-                .order(ByteOrder.LITTLE_ENDIAN)
-                .putLong(0)
-                .putInt(count);
-        writes.forEach((family, own) -> {
-            if (family == Family.INDEX && !deletesRanges) {
-                own.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));
-            }
+        byte[] out = new byte[Math.toIntExact(size)];
+        ByteBuffer.wrap(out).order(ByteOrder.LITTLE_ENDIAN).putInt(Long.BYTES, count);
+        if (!deletesRanges) {
+            writes.computeIfPresent(Family.INDEX, (_, own) -> sorted(own));
+        }
+        int at = HEADER_BYTES;
+        for (Family family : writes.keySet()) {
             int id = familyIds.applyAsInt(family);
-
-            for (Write write : own) {
-                putVarint(out.put(write.kind().tag), id);
-                putSlice(out, write.key(), 0, write.key().length);
+            for (Write write : writes(family)) {
+                out[at] = write.kind().tag;
+                at = putSlice(out, putVarint(out, at + 1, id), write.key(), 0, write.key().length);
                 if (write.kind() != Kind.DELETE) {
-                    putSlice(out, write.value(), write.offset(), write.size());
+                    at = putSlice(out, at, write.value(), write.offset(), write.size());
                 }
             }
-        });
-        return new WriteBatch(out.array());
+        }
+        return new WriteBatch(out);
     }
 
-    private static void putSlice(ByteBuffer out, byte[] source, int offset, int size) {
-        putVarint(out, size);
-        out.put(source, offset, size);
+    /** Sorts each index separately, which takes one pass where its keys ascend. Writes of one key keep their order. */
+    private static List<Write> sorted(List<Write> entries) {
+        Map<Integer, List<Write>> byIndex = new TreeMap<>();
+        for (Write write : entries) {
+            int index = write.key().length < Integer.BYTES ? 0 : Keys.getInt(write.key(), 0);
+            byIndex.computeIfAbsent(index, _ -> new ArrayList<>()).add(write);
+        }
+        List<Write> all = new ArrayList<>(entries.size());
+        for (List<Write> own : byIndex.values()) {
+            own.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));
+            all.addAll(own);
+        }
+        return all;
     }
 
-    private static void putVarint(ByteBuffer out, int value) {
+    /** Returns the position after the slice. */
+    private static int putSlice(byte[] out, int position, byte[] source, int offset, int size) {
+        int at = putVarint(out, position, size);
+        System.arraycopy(source, offset, out, at, size);
+        return at + size;
+    }
+
+    private static int putVarint(byte[] out, int position, int value) {
+        int at = position;
         int rest = value;
         for (; rest >= 0x80; rest >>>= 7) {
-            out.put((byte) (rest | 0x80));
+            out[at++] = (byte) (rest | 0x80);
         }
-        out.put((byte) rest);
+        out[at] = (byte) rest;
+        return at + 1;
     }
 
     private static long sliceBytes(int size) {

@@ -12,14 +12,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.ZipInputStream;
+import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.bson.types.MaxKey;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Opens data directories written by the release of format 1, before and after enabling the newest format. */
+/** Opens data directories written by earlier releases, before and after enabling the newest format. */
 class StoredDataTest {
     /** MongoDB's hash of {a: 1}. */
     private static final long HASH = -8705610352600103477L;
@@ -67,6 +71,45 @@ class StoredDataTest {
             new Admin(client).run("{reshardCollection: 'old.sharded', key: {k: 'hashed', _id: 1}}");
             Format1Data.assertDocumentKeys(client.getDatabase("old").getCollection("sharded"));
             assertThat(new Admin(client).row("old.sharded")).containsEntry("hashVersion", 2);
+        }
+    }
+
+    /** Commit 47dd7d08 wrote the fixture and was killed: {@code old.events} has an index on n and the IDs 0 to 39. */
+    @Test
+    void format2OpensWholeAndItsOplogContinuesInFormat3() throws IOException {
+        unzip("format2-members1.zip");
+        ClusterSettings settings = ClusterSettings.DEFAULT.withShards(2).withFolder(directory);
+        for (int format = 2; format <= 3; format++) {
+            try (EmbeddedCluster cluster = EmbeddedCluster.start(settings);
+                    MongoClient client = MongoClients.create(cluster.connectionString())) {
+                if (format == 3) {
+                    new Admin(client).run("{setFeatureCompatibilityVersion: '8.0', confirm: true}");
+                }
+                client.getDatabase("old")
+                        .getCollection("events")
+                        .insertMany(IntStream.range(40 * (format - 1), 40 * format)
+                                .mapToObj(i -> new Document("_id", i).append("n", i))
+                                .toList());
+            }
+            assertThat(directory.resolve("shard0/ostraka.stamp")).content().contains("format=" + format);
+        }
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(settings);
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            MongoCollection<Document> events = client.getDatabase("old").getCollection("events");
+            List<Integer> all = IntStream.range(0, 120).boxed().toList();
+            assertThat(events.find()
+                            .sort(new Document("n", 1))
+                            .hintString("n_1")
+                            .map(each -> each.getInteger("_id")))
+                    .containsExactlyElementsOf(all);
+            try (var stream =
+                    events.watch().startAtOperationTime(new BsonTimestamp(1, 0)).cursor()) {
+                assertThat(Stream.generate(stream::next)
+                                .limit(all.size())
+                                .map(event -> event.getFullDocument().getInteger("n"))
+                                .toList())
+                        .containsExactlyInAnyOrderElementsOf(all);
+            }
         }
     }
 

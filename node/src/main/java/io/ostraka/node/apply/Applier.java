@@ -1,5 +1,6 @@
 package io.ostraka.node.apply;
 
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.HybridClock;
@@ -8,7 +9,6 @@ import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.change.DocumentSum;
-import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.Proposal;
 import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.node.heat.KeySampler;
@@ -187,22 +187,23 @@ public final class Applier implements ReplicatedState {
         long time = timeAfter(state, reading);
         Catalog catalog = state.catalog();
         boolean follows = rowCounters.isFollowing();
-        int row = 0;
+        OplogAppender oplog = new OplogAppender(touched.batch, entry.position().term(), time);
         int collection = -1;
-        long rowBytes = 0;
         for (Change change : proposal.changes()) {
-            if (change instanceof Change.Row(var header, var after, var before)) {
-                Optional<RawDocument> document = after < 0
-                        ? Optional.empty()
-                        : Optional.of(document(proposal.changes().get(after)));
+            if (change instanceof Change.DocumentRow row) {
                 if (follows) {
-                    rowCounters.count(header);
+                    rowCounters.count(row.shared());
                 } else {
-                    keySampler.written(catalog, collection, header);
+                    keySampler.written(catalog, collection, row.shared(), row.key());
                 }
-                byte[] bytes = OplogRow.encode(entry.position().term(), header, document, before);
-                touched.oplog(time, row++, bytes);
-                rowBytes += bytes.length;
+                oplog.add(row, document(proposal, row.after()));
+            } else if (change instanceof Change.Row row) {
+                if (follows) {
+                    rowCounters.count(row.header());
+                } else if (row.header().find("o2") instanceof RawCursor key) {
+                    keySampler.written(catalog, collection, row.header(), key.document());
+                }
+                oplog.add(row, document(proposal, row.after()));
             } else if (change instanceof Change.OfCatalog(var inner)) {
                 touched.catalog(catalog, inner);
                 catalog = catalog.with(inner);
@@ -224,14 +225,18 @@ public final class Applier implements ReplicatedState {
                 touched.plain(change);
             }
         }
-        if (row > 0) {
+        long rowBytes = oplog.finish();
+        if (rowBytes > 0) {
+            oplogBytesWritten.addAndGet(rowBytes);
             touched.plain(new Change.Count(Change.OPLOG, new DocumentSum(1, rowBytes, 0), DocumentSum.NONE));
         }
         return new AppliedState(entry.position(), time, catalog, touched.prepared.undecided());
     }
 
-    private static RawDocument document(Change put) {
-        return ((Change.PutRecord) put).document();
+    private static Optional<RawDocument> document(Proposal proposal, int position) {
+        return position < 0
+                ? Optional.empty()
+                : Optional.of(((Change.PutRecord) proposal.changes().get(position)).document());
     }
 
     /** Deletes the redo log and ignores leases until the store is reopened. For a store that is being restored. */
@@ -333,14 +338,9 @@ public final class Applier implements ReplicatedState {
                             MetaRows.oplogFromKey(),
                             ByteBuffer.allocate(Long.BYTES).putLong(time).array());
                 }
-                case Change.OfCatalog _, Change.Row _, Change.PutStamped _, Change.RedoLease _ ->
+                case Change.OfCatalog _, Change.Row _, Change.DocumentRow _, Change.PutStamped _, Change.RedoLease _ ->
                     throw new IllegalStateException("handled by the caller");
             }
-        }
-
-        void oplog(long time, int row, byte[] bytes) {
-            batch.put(Family.OPLOG, oplogKey(time, row), bytes);
-            oplogBytesWritten.addAndGet(bytes.length);
         }
 
         /** Takes away what a change drops; the entries themselves are written at the end. */

@@ -65,6 +65,23 @@ public sealed interface Change {
      */
     record Row(RawDocument header, int after, Optional<RawDocument> before) implements Change {}
 
+    /**
+     * An oplog entry for one document, which is stored in an {@link OplogRun}. Requires data format 3.
+     *
+     * @param shared the header without the fields that follow
+     * @param statement the statement's number, if the header has a session
+     * @param after as in {@link Row}
+     */
+    record DocumentRow(
+            RawDocument shared,
+            RecordId id,
+            int statement,
+            RawDocument key,
+            Optional<RawDocument> update,
+            int after,
+            Optional<RawDocument> before)
+            implements Change {}
+
     /** Forgets rows of the oplog below a cluster time. */
     record TruncateOplog(long time) implements Change {}
 

@@ -23,6 +23,8 @@ public final class ProposalCodec {
     private static final byte TRUNCATE = 8;
     private static final byte PUT_STAMPED = 9;
     private static final byte REDO_LEASE = 10;
+    private static final byte SHARED_HEADER = 11;
+    private static final byte DOCUMENT_ROW = 12;
 
     private ProposalCodec() {}
 
@@ -33,31 +35,48 @@ public final class ProposalCodec {
     /** A proposal whose first changes are encoded before its clock reading and last changes are known. Single use. */
     public static final class Draft {
         private final ProposalSink sink;
+        private RawDocument shared = RawDocument.EMPTY;
 
         public Draft(List<Change> first) {
             sink = new ProposalSink(sizeOf(first));
             sink.raw(VERSION);
             sink.eight(0);
-            first.forEach(change -> encode(sink, change));
+            add(first);
         }
 
         public byte[] finish(long reading, List<Change> last) {
-            last.forEach(change -> encode(sink, change));
+            add(last);
             return ByteBuffer.wrap(sink.toByteArray()).putLong(1, reading).array();
+        }
+
+        private void add(List<Change> changes) {
+            for (Change change : changes) {
+                if (change instanceof Change.DocumentRow row && !row.shared().equals(shared)) {
+                    shared = row.shared();
+                    sink.raw(SHARED_HEADER);
+                    sink.document(shared);
+                }
+                encode(sink, change);
+            }
         }
     }
 
     /** About as many bytes as the changes take, so that a sink of that size seldom grows. */
     private static int sizeOf(List<Change> changes) {
-        int size = 64;
+        int size = 320;
         for (Change change : changes) {
             size += switch (change) {
                 case Change.PutRecord put -> put.document().size() + 32;
                 case Change.PutStamped put -> put.document().size() + 32;
                 case Change.Row row ->
                     row.header().size() + row.before().map(RawDocument::size).orElse(0) + 16;
-                case Change.PutEntry put -> put.key().bytes().length + 48;
-                case Change.DeleteEntry delete -> delete.key().bytes().length + 48;
+                case Change.DocumentRow row ->
+                    row.key().size()
+                            + row.update().map(RawDocument::size).orElse(0)
+                            + row.before().map(RawDocument::size).orElse(0)
+                            + 24;
+                case Change.PutEntry put -> put.key().bytes().length + 24;
+                case Change.DeleteEntry delete -> delete.key().bytes().length + 24;
                 case Change.DeleteRecord _,
                         Change.Count _,
                         Change.OfCatalog _,
@@ -116,6 +135,15 @@ public final class ProposalCodec {
                 sink.number(after + 1);
                 sink.optional(before);
             }
+            case Change.DocumentRow row -> {
+                sink.raw(DOCUMENT_ROW);
+                sink.bytes(row.id().toByteArray());
+                sink.signed(row.statement());
+                sink.document(row.key());
+                sink.optional(row.update());
+                sink.number(row.after() + 1);
+                sink.optional(row.before());
+            }
             case Change.RedoLease lease -> {
                 sink.raw(REDO_LEASE);
                 sink.eight(lease.id().getMostSignificantBits());
@@ -149,14 +177,19 @@ public final class ProposalCodec {
         ProposalSource source = new ProposalSource(bytes);
         long reading = begun(source);
         List<Change> changes = new ArrayList<>();
+        RawDocument shared = RawDocument.EMPTY;
         while (source.hasMore()) {
-            changes.add(change(source));
+            byte tag = source.raw();
+            if (tag == SHARED_HEADER) {
+                shared = source.document();
+            } else {
+                changes.add(change(tag, source, shared));
+            }
         }
         return new Proposal(reading, changes);
     }
 
-    private static Change change(ProposalSource source) {
-        byte tag = source.raw();
+    private static Change change(byte tag, ProposalSource source, RawDocument shared) {
         return switch (tag) {
             case PUT_RECORD -> new Change.PutRecord(ident(source), id(source), source.document());
             case PUT_STAMPED -> new Change.PutStamped(ident(source), id(source), source.document());
@@ -178,6 +211,15 @@ public final class ProposalCodec {
                 Optional<RawDocument> before = source.optional();
                 yield new Change.Row(header, after, before);
             }
+            case DOCUMENT_ROW ->
+                new Change.DocumentRow(
+                        shared,
+                        id(source),
+                        (int) source.signed(),
+                        source.document(),
+                        source.optional(),
+                        (int) source.number() - 1,
+                        source.optional());
             case REDO_LEASE ->
                 new Change.RedoLease(
                         new UUID(source.eight(), source.eight()), source.eight(), source.eight(), source.eight());
@@ -201,6 +243,6 @@ public final class ProposalCodec {
     }
 
     private static RecordId id(ProposalSource source) {
-        return RecordId.of(source.bytes());
+        return source.recordId();
     }
 }

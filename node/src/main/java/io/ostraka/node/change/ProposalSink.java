@@ -13,7 +13,7 @@ final class ProposalSink {
         bytes = new byte[expected];
     }
 
-    private void reserve(int more) {
+    void reserve(int more) {
         if (bytes.length - length < more) {
             bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, length + more));
         }
@@ -67,5 +67,14 @@ final class ProposalSink {
 
     byte[] toByteArray() {
         return bytes.length == length ? bytes : Arrays.copyOf(bytes, length);
+    }
+
+    int size() {
+        return length;
+    }
+
+    /** Returns the buffer, which may be longer than {@link #size}. */
+    byte[] array() {
+        return bytes;
     }
 }

@@ -1,11 +1,14 @@
 package io.ostraka.node.change;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
 import java.util.Arrays;
 import java.util.Optional;
 
 /** Bytes being read, in the forms of the package page. One thread. */
 final class ProposalSource {
+    private static final byte[] EMPTY = new byte[0];
+
     private final byte[] bytes;
     private int at;
 
@@ -50,7 +53,7 @@ final class ProposalSource {
     byte[] bytes() {
         int size = (int) number();
         at += size;
-        return Arrays.copyOfRange(bytes, at - size, at);
+        return size == 0 ? EMPTY : Arrays.copyOfRange(bytes, at - size, at);
     }
 
     RawDocument document() {
@@ -61,5 +64,11 @@ final class ProposalSource {
 
     Optional<RawDocument> optional() {
         return raw() == 1 ? Optional.of(document()) : Optional.empty();
+    }
+
+    RecordId recordId() {
+        int size = (int) number();
+        at += size;
+        return RecordId.of(bytes, at - size, at);
     }
 }

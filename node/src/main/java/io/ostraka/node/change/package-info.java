@@ -32,11 +32,17 @@
  * <tr><td>8 truncate oplog</td><td>8 bytes big-endian: rows with lower times go</td></tr>
  * <tr><td>9 put stamped record</td><td>as 1; the document's last field is a timestamp that becomes the proposal's cluster time</td></tr>
  * <tr><td>10 redo lease</td><td>big-endian: id (16), first needed offset (8), seconds (8), maximum bytes (8); data format 2</td></tr>
+ * <tr><td>11 shared header</td><td>a header document without o2, rid and u, for the following document rows; data format 3</td></tr>
+ * <tr><td>12 document row</td><td>record id bytes, stmtId as zigzag, document key; 0, or 1 and the update; then as 7; data format 3</td></tr>
  * </table>
  *
  * <p>An oplog row in the store: version 2, the term, then header document; 0, or 1 and the document after; 0, or 1 and the document
  * before. The header: {@code {op: "i"|"u"|"d"|"c"|"n", ns, ui: binary?, o2: document key?, rid: binary?,
  * lsid: {}?, txnNumber: long?, stmtId: int?, u: update?, moved: bool?, pre: bool?,
  * o: command?, wall: date}}.
+ *
+ * <p>A run of document rows in the store, under the key of its last row: version 3, the term, the shared header, then for
+ * each row its record id bytes, stmtId as zigzag and document key, and the update, the document after and the document
+ * before, each as 0, or 1 and the document.
  */
 package io.ostraka.node.change;

@@ -5,7 +5,6 @@ import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.request.KeySamplesRequest;
 import io.ostraka.core.bson.RawBuilder;
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.Catalog;
@@ -78,16 +77,15 @@ public final class KeySampler {
     }
 
     /** Records an oplog entry if it is a client's write to the collection with this ident. */
-    public void written(Catalog catalog, int ident, RawDocument header) {
+    public void written(Catalog catalog, int ident, RawDocument header, RawDocument documentKey) {
         CollectionEntry collection = enabled ? catalog.byIdent(ident).orElse(null) : null;
         Reservoirs reservoirs = collection == null ? null : reservoirs(collection);
         if (collection == null || reservoirs == null) {
             return;
         }
         long weight = reservoirs.writes().draw();
-        RawCursor documentKey = weight == 0 || header.find("moved") != null ? null : header.find("o2");
-        if (documentKey != null) {
-            add(reservoirs.writes(), weight, collection, () -> nest(documentKey.document()));
+        if (weight != 0 && header.find("moved") == null) {
+            add(reservoirs.writes(), weight, collection, () -> nest(documentKey));
         }
     }
 

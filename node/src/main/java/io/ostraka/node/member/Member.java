@@ -142,6 +142,8 @@ public final class Member implements AutoCloseable {
                 transactions::overtaken,
                 settings.clock(),
                 settings.ids(),
+                spill,
+                set.format()::allowsOplogRuns,
                 false,
                 false);
         set.writeWith(new AtomicWrite(parts));

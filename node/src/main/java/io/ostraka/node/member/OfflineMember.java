@@ -31,6 +31,7 @@ import io.ostraka.node.write.Validators;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.run.QueryLimits;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.run.SpillSpace;
 import io.ostraka.replication.LocalGroup;
 import io.ostraka.replication.ReplicationLimits;
 import io.ostraka.storage.DataFolder;
@@ -159,6 +160,8 @@ public final class OfflineMember implements AutoCloseable {
                     (_, _) -> {},
                     Clock.SYSTEM,
                     ids,
+                    SpillSpace.NONE,
+                    () -> false,
                     false,
                     false);
         }

@@ -29,10 +29,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
@@ -88,11 +90,7 @@ public final class MigrationWriter {
         LockSet locks = term.locks().begin().collections(List.of(target.namespace()), excluded, operation);
         boolean proposed = false;
         try (View view = parts.views().open()) {
-            Incoming incoming = new Incoming(term, view, target);
-            try (KeyLookup _ = incoming.equalIds) {
-                incoming.announce(changes);
-                changes.forEach(incoming::take);
-            }
+            Incoming incoming = evaluate(term, view, target, changes);
             alongside.forEach(incoming::store);
             incoming.lock(locks, operation);
             proposed = true;
@@ -105,6 +103,69 @@ public final class MigrationWriter {
         }
     }
 
+    /** A proposed batch of cloned documents. Not thread-safe. */
+    public static final class Pending {
+        private final Set<KeyString> ids;
+        private final Supplier<DocumentSum> commit;
+
+        private Pending(Set<KeyString> ids, Supplier<DocumentSum> commit) {
+            this.ids = ids;
+            this.commit = commit;
+        }
+
+        /** Waits for the commit and returns the change in the number of unowned documents. Called once. */
+        public DocumentSum await() {
+            return commit.get();
+        }
+    }
+
+    /**
+     * Evaluates a batch while the previous one commits, and proposes it without waiting.
+     *
+     * @param settle waits for the previous batch, and throws if that failed
+     * @return empty if both batches contain the same {@code _id}; nothing was proposed, and the previous batch has committed
+     */
+    public Optional<Pending> submit(
+            Target target, List<Moved> changes, Optional<Pending> previous, Runnable settle, Operation operation) {
+        parts.proposer().checkDisk();
+        Term term = parts.terms().current();
+        LockSet locks = term.locks().begin().collection(target.namespace(), false, operation);
+        boolean proposed = false;
+        try {
+            Incoming incoming;
+            try (View view = parts.views().open()) {
+                incoming = evaluate(term, view, target, changes);
+            }
+            incoming.changes.encodeAhead();
+            boolean overlaps = previous.filter(batch -> !Collections.disjoint(batch.ids, incoming.here.keySet()))
+                    .isPresent();
+            settle.run();
+            if (overlaps) {
+                return Optional.empty();
+            }
+            incoming.lock(locks, operation);
+            proposed = true;
+            CompletableFuture<Fate> fate = parts.proposer().submit(locks, incoming.changes, operation);
+            return Optional.of(new Pending(incoming.here.keySet(), () -> {
+                parts.proposer().await(locks, fate, incoming.changes, operation);
+                return incoming.grown;
+            }));
+        } finally {
+            if (!proposed) {
+                locks.close();
+            }
+        }
+    }
+
+    private Incoming evaluate(Term term, View view, Target target, List<Moved> changes) {
+        Incoming incoming = new Incoming(term, view, target);
+        try (KeyLookup _ = incoming.equalIds) {
+            incoming.announce(changes);
+            changes.forEach(incoming::take);
+        }
+        return incoming;
+    }
+
     /** The state of one batch. Not thread-safe. */
     private final class Incoming {
         private final Term term;
@@ -112,12 +173,12 @@ public final class MigrationWriter {
         private final CollectionEntry target;
         private final KeyRange range;
         private final KeyLookup equalIds;
-        private final ChangeList changes = new ChangeList(parts.clock().wallMillis(), true);
+        private final ChangeList changes = parts.unseenWrites().changes();
         /** The documents that this batch has read or written, by {@code _id}. */
         private final Map<KeyString, List<RecordId>> here = new HashMap<>();
 
         private final Map<RecordId, Optional<RawDocument>> now = new HashMap<>();
-        private final TreeSet<RecordId> touched = new TreeSet<>();
+        private final List<RecordId> touched = new ArrayList<>();
         private DocumentSum grown = DocumentSum.NONE;
         /** Whether no stored document has an {@code _id} of this batch. */
         private boolean vacant;
@@ -248,7 +309,10 @@ public final class MigrationWriter {
 
         void lock(LockSet locks, Operation operation) {
             // The migration is the only writer; the locks let a range drain wait for it.
-            touched.forEach(id -> locks.document(target.ident(), id, Optional.empty(), operation));
+            touched.stream()
+                    .sorted()
+                    .distinct()
+                    .forEachOrdered(id -> locks.document(target.ident(), id, Optional.empty(), operation));
         }
     }
 
@@ -270,12 +334,12 @@ public final class MigrationWriter {
             }
             CollectionEntry entry = found.get();
             List<RecordId> locked = new ArrayList<>();
-            for (RecordId id : new TreeSet<>(ids)) {
+            for (RecordId id : ids.stream().sorted().distinct().toList()) {
                 if (locks.tryDocument(entry.ident(), id, Optional.empty())) {
                     locked.add(id);
                 }
             }
-            ChangeList changes = new ChangeList(parts.clock().wallMillis(), true);
+            ChangeList changes = parts.unseenWrites().changes();
             try (View view = parts.views().open()) {
                 CollectionEntry now = view.catalog().byIdent(entry.ident()).orElseThrow();
                 for (RecordId id : locked) {

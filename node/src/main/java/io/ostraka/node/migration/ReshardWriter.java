@@ -146,7 +146,7 @@ public final class ReshardWriter {
     private final class Batch {
         private final View view;
         private final CollectionEntry target;
-        private final ChangeList changes = new ChangeList(parts.clock().wallMillis(), true);
+        private final ChangeList changes = parts.unseenWrites().changes();
         private final Map<KeyString, List<RecordId>> here = new HashMap<>();
         private final Map<RecordId, RawDocument> now = new HashMap<>();
         private final List<BsonValue> shared = new ArrayList<>();

@@ -20,52 +20,82 @@ public final class FormatVersion {
     /** The field in which a member reports the newest format it supports. Absent means format 1. */
     static final String SUPPORTED_FIELD = "maxFormat";
 
+    private static final int OPLOG_RUNS_FORMAT = 3;
+
+    private record Support(int version, Optional<String> limitedBy) {}
+
     private final ReplicaSet set;
-    private volatile boolean newest;
+
+    /** The version when it was last read. Maintenance reads it once a second. */
+    private volatile int known = Stamp.FIRST_FORMAT;
 
     FormatVersion(ReplicaSet set) {
         this.set = set;
     }
 
     public int current() {
-        if (newest) {
-            return Stamp.FORMAT;
+        int version = known;
+        if (version < Stamp.FORMAT) {
+            version = StoredFormat.read(set.parts().views());
+            known = version;
         }
-        int stored = StoredFormat.read(set.parts().views());
-        newest = stored == Stamp.FORMAT;
-        return stored;
+        return version;
+    }
+
+    /** Reads no storage, so it may be false for a moment after an upgrade. */
+    public boolean allowsOplogRuns() {
+        return known >= OPLOG_RUNS_FORMAT;
     }
 
     /** Enables the newest format. Fails with IncompatibleServerVersion unless every member confirms support for it. */
     public void upgrade(Operation operation) {
         if (current() < Stamp.FORMAT) {
-            set.changes()
-                    .change(() -> tryUpgrade(operation).ifPresent(host -> {
-                        throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
-                                "Cannot enable data format %d: member %s is unreachable or runs an older release. Upgrade and start it, then retry.",
-                                Stamp.FORMAT, host);
-                    }));
+            set.changes().change(() -> {
+                Support support = support(operation);
+                if (support.limitedBy().isPresent()) {
+                    throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
+                            "Cannot enable data format %d: member %s is unreachable or runs an older release. Upgrade and start it, then retry.",
+                            Stamp.FORMAT, support.limitedBy().get());
+                }
+                enable(support.version(), operation);
+            });
         }
     }
 
-    /** Enables the newest format, or returns the host of a member that prevents it. */
+    /** Enables the newest format that all members support, and returns the host of a member that supports no newer one. */
     Optional<String> tryUpgrade(Operation operation) {
+        Support support = support(operation);
+        if (support.version() > current()) {
+            enable(support.version(), operation);
+        }
+        return support.limitedBy();
+    }
+
+    private Support support(Operation operation) {
         List<SetConfig.Member> members =
-                set.known().map(known -> known.config().members()).orElse(List.of());
+                set.known().map(each -> each.config().members()).orElse(List.of());
+        int common = Stamp.FORMAT;
+        Optional<String> oldest = Optional.empty();
         for (SetConfig.Member member : members) {
-            if (!set.self().equals(Optional.of(member))
-                    && set.about(member, operation)
-                                    .map(FormatVersion::supportedBy)
-                                    .orElse(0)
-                            < Stamp.FORMAT) {
-                return Optional.of(member.host());
+            int supported = set.self().equals(Optional.of(member))
+                    ? Stamp.FORMAT
+                    : set.about(member, operation)
+                            .map(FormatVersion::supportedBy)
+                            .orElse(Stamp.FIRST_FORMAT);
+            if (supported < common) {
+                common = supported;
+                oldest = Optional.of(member.host());
             }
         }
+        return new Support(common, oldest);
+    }
+
+    private void enable(int version, Operation operation) {
         var _ = set.write().run(List.of(ReplicaSet.CONFIG), List.of(), operation, write -> {
-            write.put(ReplicaSet.CONFIG, StoredFormat.document(Stamp.FORMAT));
+            write.put(ReplicaSet.CONFIG, StoredFormat.document(version));
             return true;
         });
-        return Optional.empty();
+        known = version;
     }
 
     /** Rejects a new member that cannot read the current format. */

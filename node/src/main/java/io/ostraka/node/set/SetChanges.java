@@ -98,7 +98,8 @@ public final class SetChanges {
                     .ifPresent(host -> LogEvent.log(
                             LOG.atWarn(),
                             20_000_011,
-                            "Using data format 1: {host} is unreachable or runs an older release",
+                            "Using data format {format}: {host} is unreachable or runs an older release",
+                            set.format().current(),
                             host));
             follow(operation);
         });

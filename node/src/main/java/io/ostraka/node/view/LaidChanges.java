@@ -32,7 +32,11 @@ public final class LaidChanges {
                 case Change.OfCatalog(var inner) -> after = after.with(inner);
                 case Change.PutStamped _ ->
                     throw new IllegalStateException("only the server's own records get the time of their proposal");
-                case Change.Count _, Change.Row _, Change.TruncateOplog _, Change.RedoLease _ -> {}
+                case Change.Count _,
+                        Change.Row _,
+                        Change.DocumentRow _,
+                        Change.TruncateOplog _,
+                        Change.RedoLease _ -> {}
             }
         }
         return after;

@@ -2,9 +2,13 @@ package io.ostraka.node.view;
 
 import io.ostraka.node.apply.Applier;
 import io.ostraka.node.change.OplogRow;
+import io.ostraka.node.change.OplogRun;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
 import io.ostraka.storage.Rows;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 
 /** The oplog of one View, in order or from the last row to the first. One thread. */
@@ -14,6 +18,9 @@ public final class OplogReader implements AutoCloseable {
     private final byte[] from;
     private boolean started;
     private int bytes;
+
+    /** The rest of the stored value that is being read. */
+    private Iterator<OplogRow> pending = Collections.emptyIterator();
 
     /**
      * @param fromTime a cluster time: rows of it and later ones
@@ -38,22 +45,40 @@ public final class OplogReader implements AutoCloseable {
 
     /** The next row, if there is one in this View. */
     public Optional<OplogRow> next() {
-        boolean on = started ? step() : backwards ? rows.seekBack(from) : rows.seek(from);
-        started = true;
-        if (!on) {
-            return Optional.empty();
+        bytes = 0;
+        if (!pending.hasNext()) {
+            boolean first = !started;
+            started = true;
+            if (!(first ? seek() : step())) {
+                return Optional.empty();
+            }
+            byte[] key = rows.key();
+            byte[] value = rows.value();
+            bytes = value.length;
+            long time = Keys.getLong(key, 0);
+            List<OplogRow> run = OplogRun.decode(time, Keys.getInt(key, Long.BYTES), value);
+            if (first && !backwards && time == Keys.getLong(from, 0)) {
+                // The key is that of a run's last entry, so the seek may land before the requested one.
+                run = run.subList(
+                        Math.max(
+                                0,
+                                Keys.getInt(from, Long.BYTES) - run.getFirst().number()),
+                        run.size());
+            }
+            pending = (backwards ? run.reversed() : run).iterator();
         }
-        byte[] key = rows.key();
-        byte[] value = rows.value();
-        bytes = value.length;
-        return Optional.of(OplogRow.decode(Keys.getLong(key, 0), Keys.getInt(key, 8), value));
+        return Optional.of(pending.next());
+    }
+
+    private boolean seek() {
+        return backwards ? rows.seekBack(from) : rows.seek(from);
     }
 
     private boolean step() {
         return backwards ? rows.previous() : rows.next();
     }
 
-    /** The size of the row that was read last. */
+    /** Returns the stored bytes that the last call of {@link #next} read: a whole run for its first entry, then 0. */
     public int bytes() {
         return bytes;
     }

@@ -36,6 +36,7 @@ public final class ChangeList {
     private final Set<CatalogChange.AddMultikey> multikeys = new HashSet<>();
     private final long wallMillis;
     private final boolean moved;
+    private final Optional<SharedHeaders> headers;
     private Optional<OplogRow.Statement> statement = Optional.empty();
     private boolean replaces;
     private RawDocument operators = RawDocument.EMPTY;
@@ -49,8 +50,10 @@ public final class ChangeList {
     /**
      * @param wallMillis for the oplog rows
      * @param moved whether the mover writes: its rows are marked
+     * @param oplogRuns whether the data format allows oplog entries to share a header
      */
-    public ChangeList(long wallMillis, boolean moved) {
+    public ChangeList(long wallMillis, boolean moved, boolean oplogRuns) {
+        headers = oplogRuns ? Optional.of(new SharedHeaders(wallMillis, moved)) : Optional.empty();
         this.wallMillis = wallMillis;
         this.moved = moved;
     }
@@ -338,6 +341,22 @@ public final class ChangeList {
             int after,
             Optional<RawDocument> before,
             Optional<RawDocument> update) {
+        boolean keeps = collection.preImages() || collection.showsPreImages();
+        Optional<RawDocument> image = keeps ? before : Optional.empty();
+        bytes += 128
+                + image.map(RawDocument::size).orElse(0)
+                + update.map(RawDocument::size).orElse(0);
+        if (headers.isPresent()) {
+            changes.add(new Change.DocumentRow(
+                    headers.get().of(collection, kind, statement),
+                    id,
+                    statement.isPresent() ? statement.get().number() : 0,
+                    documentKey(collection, keyFrom),
+                    update,
+                    after,
+                    image));
+            return;
+        }
         OplogRow.Header header = new OplogRow.Header(
                 kind,
                 collection.namespace(),
@@ -350,12 +369,7 @@ public final class ChangeList {
                 collection.showsPreImages() && before.isPresent(),
                 Optional.empty(),
                 wallMillis);
-        boolean keeps = collection.preImages() || collection.showsPreImages();
-        Optional<RawDocument> image = keeps ? before : Optional.empty();
         changes.add(new Change.Row(header.toRaw(), after, image));
-        bytes += 128
-                + image.map(RawDocument::size).orElse(0)
-                + update.map(RawDocument::size).orElse(0);
     }
 
     /** Shard key fields and {@code _id}, as change streams show them. */

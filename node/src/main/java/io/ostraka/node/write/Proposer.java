@@ -157,7 +157,7 @@ public final class Proposer {
 
     /** Replicates an empty write, which fails if another member has become primary. */
     public void confirmLeadership(LockTables locks, Operation operation) {
-        propose(locks.begin(), new ChangeList(0, false), operation, _ -> {});
+        propose(locks.begin(), new ChangeList(0, false, false), operation, _ -> {});
     }
 
     private byte[] encode(ChangeList changes) {

@@ -10,8 +10,10 @@ import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.Views;
+import io.ostraka.query.run.SpillSpace;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 
 /**
  * What everybody who writes needs.
@@ -25,6 +27,8 @@ import java.util.UUID;
  * @param retryableWrites notified when a retryable write starts
  * @param clock for oplog rows
  * @param ids for new {@code _id}s and UUIDs
+ * @param spill where index builds sort
+ * @param oplogRuns whether the data format allows oplog entries to share a header
  * @param keepsTimestamps whether timestamps of zero are stored as they are
  * @param unseen whether change streams skip what is written
  */
@@ -38,6 +42,8 @@ public record WriteParts(
         RetryableWriteListener retryableWrites,
         Clock clock,
         Ids ids,
+        SpillSpace spill,
+        BooleanSupplier oplogRuns,
         boolean keepsTimestamps,
         boolean unseen) {
     /** Lets a retryable write abort the older transaction of its session, or fail if it reuses its txnNumber. */
@@ -64,6 +70,8 @@ public record WriteParts(
                         retryableWrites,
                         clock,
                         ids,
+                        spill,
+                        oplogRuns,
                         timestamps,
                         unseen)
                 : this;
@@ -72,7 +80,19 @@ public record WriteParts(
     /** The same for changes that are no news: one shard's part of what another one tells of, and moves. */
     public WriteParts unseenWrites() {
         return new WriteParts(
-                views, terms, proposer, indexer, validators, guard, retryableWrites, clock, ids, keepsTimestamps, true);
+                views,
+                terms,
+                proposer,
+                indexer,
+                validators,
+                guard,
+                retryableWrites,
+                clock,
+                ids,
+                spill,
+                oplogRuns,
+                keepsTimestamps,
+                true);
     }
 
     /** A client's document as it is stored. */
@@ -90,7 +110,7 @@ public record WriteParts(
     }
 
     public ChangeList changes() {
-        return new ChangeList(clock.wallMillis(), unseen);
+        return new ChangeList(clock.wallMillis(), unseen, oplogRuns.getAsBoolean());
     }
 
     /** Checks that a write may run on this collection. The caller holds the collection lock. */

@@ -53,6 +53,30 @@ class ProposalCodecTest {
                         new Change.Count(
                                 3, new DocumentSum(-1, 2, Long.MIN_VALUE), new DocumentSum(Long.MAX_VALUE, 0, -7)),
                         new Change.Row(header.toRaw(), 1, Optional.of(document("{old: true}"))),
+                        new Change.DocumentRow(
+                                document("{op: 'u'}"),
+                                RecordId.of(3),
+                                -1,
+                                document("{_id: 1}"),
+                                Optional.of(document("{s: []}")),
+                                1,
+                                Optional.of(document("{old: 1}"))),
+                        new Change.DocumentRow(
+                                document("{op: 'u'}"),
+                                RecordId.of(4),
+                                7,
+                                document("{_id: 2}"),
+                                Optional.empty(),
+                                1,
+                                Optional.empty()),
+                        new Change.DocumentRow(
+                                document("{op: 'd'}"),
+                                RecordId.of(5),
+                                8,
+                                document("{_id: 3}"),
+                                Optional.empty(),
+                                -1,
+                                Optional.empty()),
                         new Change.TruncateOplog(77)));
         Proposal read = ProposalCodec.decode(ProposalCodec.encode(proposal));
         assertThat(read).isEqualTo(proposal);

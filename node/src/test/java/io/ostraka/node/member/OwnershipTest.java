@@ -157,6 +157,22 @@ class OwnershipTest {
     }
 
     @Test
+    void aDocumentInTwoConsecutiveBatchesIsNotProposedTwice() {
+        MigrationWriter mover = test.member().mover();
+        List<Moved> batch = List.of(new Moved.Put(document("{_id: 2, x: 150}")));
+        Optional<MigrationWriter.Pending> first =
+                mover.submit(into(100, 200), batch, Optional.empty(), () -> {}, test.operation());
+        Runnable settle =
+                () -> assertThat(first.orElseThrow().await().documents()).isOne();
+        assertThat(mover.submit(into(100, 200), batch, first, settle, test.operation()))
+                .isEmpty();
+        assertThat(mover.apply(into(100, 200), batch, List.of(), test.operation())
+                        .documents())
+                .isZero();
+        validate();
+    }
+
+    @Test
     void anotherCollectionOfTheNameReceivesNothing() {
         MigrationWriter.Target before = into(100, 200);
         assertThat(test.member().collections().drop(USERS, test.operation())).isTrue();

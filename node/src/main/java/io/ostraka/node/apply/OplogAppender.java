@@ -1,0 +1,62 @@
+package io.ostraka.node.apply;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.node.change.Change;
+import io.ostraka.node.change.OplogRow;
+import io.ostraka.node.change.OplogRun;
+import io.ostraka.storage.Batch;
+import io.ostraka.storage.Family;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the oplog entries of one proposal to a batch, in order. Single-use. */
+@NullMarked
+final class OplogAppender {
+
+    private final Batch batch;
+    private final long term;
+    private final long time;
+    private @Nullable OplogRun run;
+    private int entries;
+    private long bytes;
+
+    OplogAppender(Batch batch, long term, long time) {
+        this.batch = batch;
+        this.term = term;
+        this.time = time;
+    }
+
+    void add(Change.Row row, Optional<RawDocument> after) {
+        endRun();
+        entries++;
+        byte[] stored = OplogRow.encode(term, row.header(), after, row.before());
+        put(stored, stored.length);
+    }
+
+    void add(Change.DocumentRow row, Optional<RawDocument> after) {
+        if (run == null || !run.tryAdd(row, after)) {
+            endRun();
+            run = new OplogRun(term, row, after);
+        }
+        entries++;
+    }
+
+    /** Returns the bytes written. */
+    long finish() {
+        endRun();
+        return bytes;
+    }
+
+    private void endRun() {
+        if (run != null) {
+            put(run.array(), run.size());
+            run = null;
+        }
+    }
+
+    private void put(byte[] stored, int size) {
+        batch.put(Family.OPLOG, Applier.oplogKey(time, entries - 1), stored, 0, size);
+        bytes += size;
+    }
+}

@@ -1,0 +1,111 @@
+package io.ostraka.node.change;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Consecutive oplog entries of one proposal that share a header and are stored under one key. Requires data format 3.
+ * Not thread-safe.
+ */
+@NullMarked
+public final class OplogRun {
+
+    /** A reader decodes a whole run to reach one entry, so a run ends after this many bytes. */
+    static final int MAX_BYTES = 32 << 10;
+
+    private static final byte VERSION = 3;
+    private static final int FRAMING_BYTES = 48;
+
+    private final RawDocument header;
+    private final ProposalSink sink;
+
+    /** Starts a run with its first entry and the document that the entry wrote. */
+    public OplogRun(long term, Change.DocumentRow first, Optional<RawDocument> after) {
+        header = first.shared();
+        sink = new ProposalSink(header.size()
+                + first.key().size()
+                + first.update().map(RawDocument::size).orElse(0)
+                + after.map(RawDocument::size).orElse(0)
+                + FRAMING_BYTES);
+        sink.raw(VERSION);
+        sink.number(term);
+        sink.document(header);
+        append(first, after);
+    }
+
+    /** Adds an entry, or returns false if it must start another run. */
+    public boolean tryAdd(Change.DocumentRow row, Optional<RawDocument> after) {
+        if (sink.size() >= MAX_BYTES || !row.shared().equals(header)) {
+            return false;
+        }
+        // Growing in small steps would copy a long run many times.
+        if (sink.size() > MAX_BYTES / 16) {
+            sink.reserve(MAX_BYTES + MAX_BYTES / 16 - sink.size());
+        }
+        append(row, after);
+        return true;
+    }
+
+    private void append(Change.DocumentRow row, Optional<RawDocument> after) {
+        sink.bytes(row.id().toByteArray());
+        sink.signed(row.statement());
+        sink.document(row.key());
+        sink.optional(row.update());
+        sink.optional(after);
+        sink.optional(row.before());
+    }
+
+    /** Returns an array whose first {@link #size} bytes are the stored form. */
+    public byte[] array() {
+        return sink.array();
+    }
+
+    public int size() {
+        return sink.size();
+    }
+
+    /**
+     * Decodes a stored value, which is a run or a single entry.
+     *
+     * @param last the number in its key, which is that of its last entry
+     */
+    public static List<OplogRow> decode(long time, int last, byte[] stored) {
+        if (stored[0] != VERSION) {
+            return List.of(OplogRow.decode(time, last, stored));
+        }
+        ProposalSource source = new ProposalSource(stored);
+        var _ = source.raw();
+        long term = source.number();
+        OplogRow.Header shared = OplogRow.Header.of(source.document());
+        List<OplogRow> rows = new ArrayList<>();
+        while (source.hasMore()) {
+            rows.add(new OplogRow(time, 0, term, header(shared, source), source.optional(), source.optional()));
+        }
+        for (int i = 0; i < rows.size(); i++) {
+            OplogRow row = rows.get(i);
+            rows.set(i, new OplogRow(time, last + 1 - rows.size() + i, term, row.header(), row.after(), row.before()));
+        }
+        return rows;
+    }
+
+    private static OplogRow.Header header(OplogRow.Header shared, ProposalSource source) {
+        RecordId id = source.recordId();
+        int statement = (int) source.signed();
+        return new OplogRow.Header(
+                shared.kind(),
+                shared.namespace(),
+                shared.collection(),
+                Optional.of(id),
+                Optional.of(source.document()),
+                shared.statement().map(of -> new OplogRow.Statement(of.lsid(), of.txnNumber(), statement)),
+                source.optional(),
+                shared.moved(),
+                shared.preImage(),
+                Optional.empty(),
+                shared.wallMillis());
+    }
+}
