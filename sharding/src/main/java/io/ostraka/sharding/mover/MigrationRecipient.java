@@ -49,12 +49,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The recipient side of one migration. Clones documents, then applies oplog entries until the migration commits or
- * aborts. Progress is stored atomically with each batch.
+ * aborts. Progress is stored atomically with a batch. Cloning a batch again is harmless.
  */
 final class MigrationRecipient {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationRecipient.class);
     /** Times in a row the donor may not answer before the job ends; the donor starts it again. */
     private static final int UNANSWERED_MAX = 5;
+
+    /** Storing the position stalls the pipeline. A restarted job clones up to this many batches again. */
+    private static final int BATCHES_PER_POSITION = 16;
 
     /** What the donor sends with its request. */
     record Request(
@@ -76,6 +79,12 @@ final class MigrationRecipient {
     private boolean sessionsCopied;
     /** The page after the one that is being applied: there are two in memory at most. */
     private Optional<CompletableFuture<RawDocument>> ahead = Optional.empty();
+
+    /** A batch that is committing while the next one is evaluated, and the position after it. */
+    private record InFlight(MigrationWriter.Pending batch, BsonDocument row) {}
+
+    private Optional<InFlight> inFlight = Optional.empty();
+    private int batchesSinceStored;
 
     /** When everything was here, or -1. */
     private volatile long drainedNanos = -1;
@@ -208,7 +217,7 @@ final class MigrationRecipient {
                 if (!sessionsCopied) {
                     sessions();
                 } else if (!row.getBoolean("cloned").getValue()) {
-                    page();
+                    cloneBatches();
                 } else {
                     rows();
                 }
@@ -254,24 +263,65 @@ final class MigrationRecipient {
         sessionsCopied = reply.get("done").asBoolean().getValue();
     }
 
+    /** Clones until no batch is in flight. After an error, {@link #row} is the position of the last committed batch. */
+    private void cloneBatches() {
+        try {
+            do {
+                page();
+            } while (inFlight.isPresent() && !stopped);
+        } catch (RuntimeException e) {
+            ahead = Optional.empty();
+            throw e;
+        } finally {
+            settle();
+        }
+    }
+
+    private void settle() {
+        Optional<InFlight> previous = inFlight;
+        inFlight = Optional.empty();
+        previous.ifPresent(each -> applied(each.batch().await(), each.row()));
+    }
+
     /** Applies a page while the donor makes the next one; one after the other, with rests, where clients are served. */
     private void page() {
         long began = parts.clock().nanos();
         RawDocument reply = next();
         boolean busy = reply.get("busy").asBoolean().getValue() || parts.load().isBusy();
-        BsonDocument next = MigrationRecipientState.PULLING.applyTo(row);
+        BsonDocument next = MigrationRecipientState.PULLING.applyTo(
+                inFlight.map(InFlight::row).orElse(row));
         if (reply.find("after") != null) {
             next.put("after", reply.get("after"));
         }
         next.put("cloned", reply.get("done"));
         boolean last = reply.get("done").asBoolean().getValue();
         Optional<CompletableFuture<RawDocument>> coming = last || busy ? Optional.empty() : Optional.of(askAhead(next));
-        apply(changes(reply), next);
+        List<MigrationWriter.Moved> changes = changes(reply);
+        if (last
+                || busy
+                || changes.isEmpty()
+                || ++batchesSinceStored >= BATCHES_PER_POSITION
+                || !submit(changes, next)) {
+            settle();
+            apply(changes, next);
+            batchesSinceStored = 0;
+        }
         // Only now: if this page was not applied, it is what must be asked for next.
         ahead = coming;
         if (busy) {
             parts.load().rest(began);
         }
+    }
+
+    private boolean submit(List<MigrationWriter.Moved> changes, BsonDocument next) {
+        Optional<MigrationWriter.Pending> batch = new MigrationWriter(parts.writes())
+                .submit(target(), changes, inFlight.map(InFlight::batch), this::settle, parts.operation("receive"));
+        inFlight = batch.map(each -> new InFlight(each, next));
+        return batch.isPresent();
+    }
+
+    private MigrationWriter.Target target() {
+        return new MigrationWriter.Target(namespace(), request.plan.uuid(), request.range);
     }
 
     private CompletableFuture<RawDocument> askAhead(BsonDocument behind) {
@@ -335,10 +385,14 @@ final class MigrationRecipient {
     private void apply(List<MigrationWriter.Moved> changes, BsonDocument next) {
         DocumentSum written = new MigrationWriter(parts.writes())
                 .apply(
-                        new MigrationWriter.Target(namespace(), request.plan.uuid(), request.range),
+                        target(),
                         changes,
                         List.of(new MigrationWriter.Alongside(MoveRows.RECEIPTS, RawDocument.of(next))),
                         parts.operation("receive"));
+        applied(written, next);
+    }
+
+    private void applied(DocumentSum written, BsonDocument next) {
         boolean follows = row.getBoolean("cloned").getValue();
         parts.counters()
                 .add(follows ? ShardCount.DOCUMENTS_FOLLOWED : ShardCount.DOCUMENTS_CLONED, written.documents());
