@@ -64,8 +64,18 @@ final class Comparison {
 
     /** Loads one side at a time, so that its background work does not slow the other. */
     private static long load(Deployment on, int size) {
-        on.createOrders("orders", "customer");
+        on.shardOrders("orders", "customer");
+        // MongoDB maintains indexes that exceed its cache so slowly that users build them after the load.
+        boolean indexFirst = size <= FULL_SIZE;
+        if (indexFirst) {
+            on.indexOrders("orders");
+        }
         long nanos = fill(on, "orders", size, id -> Orders.order(id, size));
+        if (!indexFirst) {
+            long start = System.nanoTime();
+            on.indexOrders("orders");
+            nanos += System.nanoTime() - start;
+        }
         on.processes().awaitIdle();
         return nanos;
     }

@@ -2,9 +2,7 @@ package io.ostraka.bench.compare;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -22,7 +20,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ConcurrentComparison {
     private static final int THREADS = 16;
-    private static final int ROUNDS = 3;
+    private static final int ROUNDS = 10;
+    private static final int ROUND_MILLIS = 600;
 
     private enum Action {
         FIND,
@@ -31,7 +30,35 @@ final class ConcurrentComparison {
         INSERT_100
     }
 
-    private record Result(double perSecond, double p99Millis, double cpuMicros) {}
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Result(long[] latencies, long nanos, long cpuNanos) {
+        static final Result NONE = new Result(new long[0], 0, 0);
+
+        Result plus(Result other) {
+            return new Result(
+                    LongStream.concat(Arrays.stream(latencies), Arrays.stream(other.latencies))
+                            .toArray(),
+                    nanos + other.nanos,
+                    cpuNanos + other.cpuNanos);
+        }
+
+        double perSecond() {
+            return latencies.length * 1e9 / nanos;
+        }
+
+        double p99Millis() {
+            return Arrays.stream(latencies)
+                            .sorted()
+                            .skip(latencies.length * 99L / 100)
+                            .findFirst()
+                            .orElseThrow()
+                    / 1e6;
+        }
+
+        double cpuMicros() {
+            return cpuNanos / 1e3 / latencies.length;
+        }
+    }
 
     private final Deployment on;
     private final int size;
@@ -64,18 +91,23 @@ final class ConcurrentComparison {
             }
         }
         for (Action action : Action.values()) {
-            List<Result> our = new ArrayList<>();
-            List<Result> their = new ArrayList<>();
+            Result our = Result.NONE;
+            Result their = Result.NONE;
             for (int round = 0; round < ROUNDS; round++) {
-                our.add(ours.measure(action, 1_200));
-                their.add(theirs.measure(action, 1_200));
+                our = our.plus(ours.measure(action, ROUND_MILLIS));
+                their = their.plus(theirs.measure(action, ROUND_MILLIS));
             }
-            List.of(our, their).forEach(results -> results.sort(Comparator.comparingDouble(Result::perSecond)));
-            print(action + ", warm", our.get(ROUNDS / 2), their.get(ROUNDS / 2));
+            print(action + ", warm", our, their);
         }
-        List.of(ours, theirs)
-                .forEach(side -> Comparison.checkEqual(
-                        "inserts", side.on.collection("inserted").countDocuments(), side.inserted.longValue()));
+        // Peak memory is compared afterwards, so both sides must hold the same data.
+        int most = Math.max(ours.inserted.get(), theirs.inserted.get());
+        for (ConcurrentComparison side : List.of(ours, theirs)) {
+            while (side.inserted.get() < most) {
+                side.perform(Action.INSERT_100, side.seeds);
+            }
+            Comparison.checkEqual(
+                    "inserts", side.on.collection("inserted").countDocuments(), side.inserted.longValue());
+        }
     }
 
     private static void print(String name, Result ours, Result theirs) {
@@ -110,12 +142,7 @@ final class ConcurrentComparison {
                         Thread.ofPlatform()::start))
                 .toList();
         long[] times = threads.stream().flatMapToLong(CompletableFuture::join).toArray();
-        double perSecond = times.length * 1e9 / (System.nanoTime() - start);
-        Arrays.sort(times);
-        return new Result(
-                perSecond,
-                times[times.length * 99 / 100] / 1e6,
-                (on.processes().cpuNanos() - cpu) / 1e3 / times.length);
+        return new Result(times, System.nanoTime() - start, on.processes().cpuNanos() - cpu);
     }
 
     private void perform(Action action, RandomGenerator random) {

@@ -66,9 +66,17 @@ record Deployment(ProcessCluster processes, MongoClient client, boolean sharded)
 
     /** Creates an indexed collection of orders, sharded by a hashed field where there are shards. */
     void createOrders(String name, String shardKey) {
+        shardOrders(name, shardKey);
+        indexOrders(name);
+    }
+
+    void shardOrders(String name, String shardKey) {
         if (sharded) {
             admin("{shardCollection: 'bench." + name + "', key: {" + shardKey + ": 'hashed'}}");
         }
+    }
+
+    void indexOrders(String name) {
         collection(name).createIndex(Document.parse("{customer: 1, at: -1}"));
         collection(name).createIndex(Document.parse("{total: 1}"));
     }
