@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.rocksdb.Checkpoint;
@@ -47,6 +48,7 @@ public final class Engine implements AutoCloseable {
     private final Set<ReadView> views = ConcurrentHashMap.newKeySet();
     // Readers of this lock use the database; its writers close or replace it.
     private final ReentrantReadWriteLock use = new ReentrantReadWriteLock();
+    private final Set<RecordWatch> watches = new CopyOnWriteArraySet<>();
     private final IdleWalks idle;
     private final AtomicInteger compactions = new AtomicInteger();
     private volatile boolean closed;
@@ -112,6 +114,7 @@ public final class Engine implements AutoCloseable {
         try {
             check();
             views.forEach(ReadView::close);
+            watches.forEach(RecordWatch::storeReplaced);
             idle.closeAll();
             closed = true; // Stays set if the replacement fails, so that the closed native handles are never used.
             opened.close();
@@ -140,6 +143,7 @@ public final class Engine implements AutoCloseable {
         try {
             check();
             long sequence = opened.write(writeOptions, batch);
+            watches.forEach(watch -> watch.wrote(batch));
             idle.wrote(batch.sizeBytes());
             return sequence;
         } catch (RocksDBException e) {
@@ -147,6 +151,12 @@ public final class Engine implements AutoCloseable {
         } finally {
             use.readLock().unlock();
         }
+    }
+
+    public RecordWatch watchRecords(int ident) {
+        RecordWatch watch = new RecordWatch(ident, watches);
+        watches.add(watch);
+        return watch;
     }
 
     /** The database as it is now. The caller closes it. */

@@ -2,7 +2,6 @@ package io.ostraka.storage;
 
 import io.ostraka.core.check.Check;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.key.RecordId;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -87,11 +86,6 @@ public final class ReadView implements AutoCloseable {
         return RecordRing.isAbsent(value) ? null : value;
     }
 
-    /** Returns false only if no write since this snapshot has touched the record. */
-    public boolean mayBeOutdated(int ident, RecordId id) {
-        return cache().unchangedSince(ident, id.number()) > sequence;
-    }
-
     /** Returns a block's version, or empty if the block may differ from the newest snapshot's. */
     public Optional<BlockVersion> blockVersion(int ident, long block) {
         return Optional.of(cache().blockVersion(ident, block))
@@ -140,12 +134,17 @@ public final class ReadView implements AutoCloseable {
 
     /** The rows of a range of keys, before the first; {@code to} is not in it. Closed by this view at the latest. */
     public Rows rows(Family family, byte[] from, byte[] to) {
-        return base.walk(family, from, to, overlay);
+        return base.walk(family, from, to, overlay, false);
     }
 
-    private synchronized Rows walk(Family family, byte[] from, byte[] to, Overlay laidOver) {
+    /** Like {@link #rows}, for a long scan that should not displace cached blocks. */
+    Rows sequentialRows(Family family, byte[] from, byte[] to) {
+        return base.walk(family, from, to, overlay, true);
+    }
+
+    private synchronized Rows walk(Family family, byte[] from, byte[] to, Overlay laidOver, boolean sequential) {
         check();
-        Supplier<Walk> opener = () -> Walk.below(database, engine.handle(family), to, snapshot);
+        Supplier<Walk> opener = () -> Walk.below(database, engine.handle(family), to, snapshot, sequential);
         Rows rows = new Rows(this, family, from, to, laidOver, opener);
         open.put(rows, ONCE);
         return rows;

@@ -70,7 +70,7 @@ final class RecordCache {
     }
 
     /** Returns a sequence number from which all snapshots hold the same version of the record. */
-    long unchangedSince(int ident, long number) {
+    private long unchangedSince(int ident, long number) {
         return Math.max(lastWrites.get(stripe(ident, number)), lastDrops.get(ident % STRIPES));
     }
 

@@ -12,9 +12,16 @@ public final class RecordScan implements AutoCloseable {
     /** The iterator catches up over this many cached records by stepping instead of seeking. */
     private static final int SHORT_LAG = 6;
 
+    /** After this many cache misses with few hits between them, the scan reads ahead and probes the cache less often. */
+    private static final int LONG_MISS = 256;
+
+    private static final int PROBE_INTERVAL = 32;
+
     private final ReadView view;
     private final RecordStore store;
-    private final Rows rows;
+    private Rows rows;
+    private boolean sequential;
+    private long misses;
     private final boolean cached;
     /** A scan of more than the cache holds would evict its own beginning, and the next scan would find nothing. */
     private long fillBudget;
@@ -33,13 +40,20 @@ public final class RecordScan implements AutoCloseable {
         fillBudget = cached ? view.cache().capacity() / 16 * 15 : 0;
     }
 
+    /** Stops adding documents to the cache. For a scan that will not be repeated. */
+    public RecordScan withoutCaching() {
+        fillBudget = 0;
+        return this;
+    }
+
     /** Returns the next document, or null at the end. */
     public byte @Nullable [] next() {
         if (ended) {
             return null;
         }
         view.checkOpen();
-        for (int gap = 0; cached && iteratorAt > 0 && gap <= SHORT_GAP; gap++) {
+        boolean probe = cached && iteratorAt > 0 && (misses < LONG_MISS || misses % PROBE_INTERVAL == 0);
+        for (int gap = 0; probe && gap <= SHORT_GAP; gap++) {
             byte[] value = view.cache().get(store.ident(), number + 1, view.sequence());
             if (value == null) {
                 break;
@@ -47,8 +61,15 @@ public final class RecordScan implements AutoCloseable {
             number++;
             if (!RecordRing.isAbsent(value)) {
                 fillBudget -= value.length + RecordRing.HEADER;
+                misses = Math.max(0, Math.min(misses, LONG_MISS) - PROBE_INTERVAL);
                 return value;
             }
+        }
+        if (++misses == LONG_MISS && !sequential) {
+            sequential = true;
+            rows.close();
+            rows = view.sequentialRows(Family.RECORDS, Keys.ofInt(store.ident()), Keys.ofInt(store.ident() + 1));
+            iteratorAt = 0;
         }
         return nextStored();
     }

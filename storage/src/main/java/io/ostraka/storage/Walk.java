@@ -18,6 +18,8 @@ final class Walk implements AutoCloseable {
     /** Capacity of a reusable upper bound. A longer bound is rounded up to fit. */
     static final int BOUND_BYTES = 512;
 
+    private static final int READAHEAD_BYTES = 64 << 10;
+
     /** Where the upper bound lies, if it can change. */
     private final Optional<ByteBuffer> bound;
 
@@ -30,25 +32,33 @@ final class Walk implements AutoCloseable {
             ColumnFamilyHandle family,
             AbstractSlice<?> upper,
             Optional<ByteBuffer> bound,
-            Snapshot at) {
+            Snapshot at,
+            boolean sequential) {
         this.upper = upper;
         this.bound = bound;
         options = new ReadOptions().setIterateUpperBound(upper);
         if (at != null) {
             options.setSnapshot(at);
         }
+        if (sequential) {
+            options.setFillCache(false).setReadaheadSize(READAHEAD_BYTES);
+        }
         iterator = database.newIterator(family, options);
     }
 
-    /** @param to the first key that is not in it */
-    static Walk below(RocksDB database, ColumnFamilyHandle family, byte[] to, Snapshot at) {
-        return new Walk(database, family, new Slice(to), Optional.empty(), at);
+    /**
+     * Opens an iterator below the exclusive bound {@code to}.
+     *
+     * @param sequential whether it reads ahead and leaves the block cache unchanged, which suits only long scans
+     */
+    static Walk below(RocksDB database, ColumnFamilyHandle family, byte[] to, Snapshot at, boolean sequential) {
+        return new Walk(database, family, new Slice(to), Optional.empty(), at, sequential);
     }
 
     /** One whose bound and moment can change; {@link #moveTo} must be called before its use. */
     static Walk again(RocksDB database, ColumnFamilyHandle family, byte[] to) {
         ByteBuffer bound = ByteBuffer.allocateDirect(BOUND_BYTES).put(0, to);
-        return new Walk(database, family, new DirectSlice(bound, to.length), Optional.of(bound), null);
+        return new Walk(database, family, new DirectSlice(bound, to.length), Optional.of(bound), null, false);
     }
 
     RocksIterator iterator() {

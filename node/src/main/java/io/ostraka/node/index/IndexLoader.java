@@ -1,6 +1,5 @@
 package io.ostraka.node.index;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
@@ -18,25 +17,25 @@ import io.ostraka.node.write.UniqueCheck;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.replication.Fate;
-import io.ostraka.storage.RecordScan;
-import io.ostraka.storage.RecordStore;
-import java.util.ArrayDeque;
+import io.ostraka.storage.RecordSet;
+import io.ostraka.storage.RecordWatch;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Adds the existing documents to an index that writers already maintain. It computes the keys of a large batch without
- * locks, then locks the documents and recomputes only those that changed. Each proposal records the progress, so that a
- * new primary resumes there. A batch is scanned while the previous one commits. Single-use.
+ * Proposes the sorted entries of an index build in batches, with their documents locked. A document that was written
+ * since the scan began is indexed as it is now. A batch is prepared while the previous one commits. Single-use.
  */
 @NullMarked
-final class IndexBuild {
-    private static final int BATCH_DOCUMENTS = 10_000;
-    private static final long BATCH_SCAN_BYTES = 8 << 20;
+final class IndexLoader {
+
+    private static final int BATCH_ENTRIES = 10_000;
     private static final int ENTRY_OVERHEAD_BYTES = 24;
 
     private record Keyed(RecordId id, DocumentKeys keys) {}
@@ -44,119 +43,147 @@ final class IndexBuild {
     private final WriteParts parts;
     private final Namespace namespace;
     private final int ident;
+    private final EntrySorter sorted;
+    private final RecordWatch watch;
     private final Operation operation;
-    /** Scanned documents that a writer held. Waiting for one with a whole batch locked would block other writers. */
-    private final Deque<RecordId> contended = new ArrayDeque<>();
 
-    private long scanned;
+    /** Documents whose sorted entries are ignored, because they are indexed from their current version. */
+    private final RecordSet superseded = new RecordSet();
+
+    /** Documents that a writer held. Waiting for one with a whole batch locked would block other writers. */
+    private final Queue<RecordId> contended = new PriorityQueue<>();
+
+    private List<Keyed> batch = new ArrayList<>();
+    private long batchBytes;
     private long done;
-    private boolean ended;
+    private Runnable inFlight = () -> {};
 
-    IndexBuild(WriteParts parts, Namespace namespace, int ident, Operation operation) {
+    IndexLoader(
+            WriteParts parts,
+            Namespace namespace,
+            int ident,
+            EntrySorter sorted,
+            RecordWatch watch,
+            Operation operation) {
         this.parts = parts;
         this.namespace = namespace;
         this.ident = ident;
+        this.sorted = sorted;
+        this.watch = watch;
         this.operation = operation;
     }
 
-    void run() {
-        scanned =
-                IndexWriter.find(parts.views().catalog().get(namespace), ident).scanned();
-        Runnable awaitPrevious = () -> {};
-        while (!ended || !contended.isEmpty()) {
+    /** Loads all entries, and applies {@code completion} with the last of them. */
+    void run(CatalogChange completion) {
+        boolean last = false;
+        while (!last) {
             operation.checkAlive();
+            operation
+                    .examined()
+                    .works(new OperationStats.Work(
+                            "Index Build: inserting keys from external sorter into index", done, sorted.count()));
             LockSet locks = parts.terms().current().locks().begin().collection(namespace, false, operation);
             boolean proposed = false;
             try {
                 ChangeList changes = nextBatch(locks);
+                last = !sorted.hasNext() && contended.isEmpty();
+                if (last) {
+                    changes.catalog(completion);
+                }
                 if (changes.isEmpty()) {
                     continue;
                 }
                 changes.encodeAhead();
-                // A batch records its position only after the previous one has committed.
-                awaitPrevious.run();
+                awaitInFlight();
                 proposed = true;
                 CompletableFuture<Fate> fate = parts.proposer().submit(locks, changes, operation);
-                awaitPrevious = () -> parts.proposer().await(locks, fate, changes, operation);
+                inFlight = () -> parts.proposer().await(locks, fate, changes, operation);
             } finally {
                 if (!proposed) {
                     locks.close();
                 }
             }
         }
-        awaitPrevious.run();
+        awaitInFlight();
+    }
+
+    private void awaitInFlight() {
+        Runnable previous = inFlight;
+        inFlight = () -> {};
+        previous.run();
     }
 
     private ChangeList nextBatch(LockSet locks) {
-        try (View view = parts.views().open()) {
-            CollectionEntry collection = view.catalog().get(namespace);
-            IndexEntry index = IndexWriter.find(collection, ident);
-            long total = view.totals(collection).documents();
-            operation
-                    .examined()
-                    .works(new OperationStats.Work("Index Build: scanning collection", Math.min(done, total), total));
-            List<Keyed> batch = new ArrayList<>();
-            List<RecordId> changed = new ArrayList<>();
-            if (contended.isEmpty()) {
-                for (Keyed each : scan(view, collection, index)) {
-                    if (!locks.tryDocument(collection.ident(), each.id(), Optional.empty())) {
-                        contended.add(each.id());
-                    } else if (view.store().mayBeOutdated(collection.ident(), each.id())) {
-                        changed.add(each.id());
-                    } else {
-                        batch.add(each);
-                    }
-                }
+        CollectionEntry collection = parts.views().catalog().get(namespace);
+        IndexEntry index = IndexWriter.find(collection, ident);
+        batch = new ArrayList<>();
+        batchBytes = 0;
+        if (contended.isEmpty()) {
+            takeSorted(collection, index, locks);
+        } else {
+            // The queue yields record order, which is the lock order.
+            for (int i = 0; i < WriteLimits.BACKGROUND_DOCUMENTS && hasRoom() && !contended.isEmpty(); i++) {
+                RecordId id = contended.remove();
+                locks.document(collection.ident(), id, Optional.empty(), operation);
+                addCurrent(collection, index, id);
+            }
+        }
+        if (index.isUnique() && index.hasCurrentKeys()) {
+            checkUnique(collection, locks);
+        }
+        ChangeList changes = parts.changes();
+        batch.forEach(each -> changes.index(collection, each.id(), each.keys()));
+        return changes;
+    }
+
+    private void takeSorted(CollectionEntry collection, IndexEntry index, LockSet locks) {
+        for (int i = 0; i < BATCH_ENTRIES && hasRoom() && sorted.hasNext(); i++) {
+            EntrySorter.Entry entry = sorted.next();
+            done++;
+            if (superseded.contains(entry.record())) {
+                continue;
+            }
+            RecordId id = RecordId.of(entry.record());
+            if (!tryLock(collection, id, locks)) {
+                superseded.add(entry.record());
+                contended.add(id);
+            } else if (watch.hasChanged(entry.record())) {
+                superseded.add(entry.record());
+                addCurrent(collection, index, id);
             } else {
-                while (!contended.isEmpty() && changed.size() < WriteLimits.BACKGROUND_DOCUMENTS) {
-                    changed.add(contended.removeFirst());
-                    locks.document(collection.ident(), changed.getLast(), Optional.empty(), operation);
-                }
+                add(id, new DocumentKeys(index, Set.of(entry.key()), 0));
             }
-            try (View now = parts.views().open()) {
-                changed.forEach(id -> now.document(collection, id)
-                        .ifPresent(document ->
-                                batch.add(new Keyed(id, parts.indexer().keys(index, document)))));
-            }
-            if (index.isUnique() && index.hasCurrentKeys()) {
-                checkUnique(collection, batch, locks);
-            }
-            ChangeList changes = parts.changes();
-            batch.forEach(each -> changes.index(collection, each.id(), each.keys()));
-            if (contended.isEmpty() && !ended) {
-                changes.catalog(new CatalogChange.AddMultikey(collection.ident(), ident, 0, scanned));
-            }
-            return changes;
         }
     }
 
-    private List<Keyed> scan(View view, CollectionEntry collection, IndexEntry index) {
-        List<Keyed> batch = new ArrayList<>();
-        long keyBytes = 0;
-        long documentBytes = 0;
-        try (RecordScan records = new RecordScan(view.store(), new RecordStore(collection.ident()), scanned)) {
-            while (batch.size() < BATCH_DOCUMENTS
-                    && keyBytes < WriteLimits.PROPOSAL_BYTES
-                    && documentBytes < BATCH_SCAN_BYTES) {
-                byte[] document = records.next();
-                if (document == null) {
-                    ended = true;
-                    break;
-                }
-                DocumentKeys keys = parts.indexer().keys(index, RawDocument.of(document));
-                batch.add(new Keyed(records.id(), keys));
-                documentBytes += document.length;
-                for (KeyString key : keys.keys()) {
-                    keyBytes += key.bytes().length + ENTRY_OVERHEAD_BYTES;
-                }
-            }
+    private boolean tryLock(CollectionEntry collection, RecordId id, LockSet locks) {
+        if (locks.tryDocument(collection.ident(), id, Optional.empty())) {
+            return true;
         }
-        scanned = batch.isEmpty() ? scanned : batch.getLast().id().number();
-        done += batch.size();
-        return batch;
+        // The previous batch holds the document if it has another of its keys.
+        awaitInFlight();
+        return locks.tryDocument(collection.ident(), id, Optional.empty());
     }
 
-    private void checkUnique(CollectionEntry collection, List<Keyed> batch, LockSet locks) {
+    private void addCurrent(CollectionEntry collection, IndexEntry index, RecordId id) {
+        try (View now = parts.views().open()) {
+            now.document(collection, id)
+                    .ifPresent(document -> add(id, parts.indexer().keys(index, document)));
+        }
+    }
+
+    private void add(RecordId id, DocumentKeys keys) {
+        batch.add(new Keyed(id, keys));
+        for (KeyString key : keys.keys()) {
+            batchBytes += key.bytes().length + ENTRY_OVERHEAD_BYTES;
+        }
+    }
+
+    private boolean hasRoom() {
+        return batchBytes < WriteLimits.PROPOSAL_BYTES;
+    }
+
+    private void checkUnique(CollectionEntry collection, LockSet locks) {
         List<IndexKey> keys = UniqueCheck.toLock(batch.stream().map(Keyed::keys).toList());
         locks.keys(keys, operation);
         try (View view = parts.views().open();

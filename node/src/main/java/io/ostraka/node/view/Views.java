@@ -8,10 +8,12 @@ import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.apply.Progress;
 import io.ostraka.node.apply.SnapshotHistory;
 import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.heat.KeySampler;
 import io.ostraka.query.plan.PlanCache;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.ReadView;
+import io.ostraka.storage.RecordWatch;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -154,5 +156,10 @@ public final class Views {
 
     public KeySampler keySampler() {
         return learned.keys();
+    }
+
+    /** Starts tracking which documents of a collection are written. The caller closes the result. */
+    public RecordWatch watchRecords(CollectionEntry collection) {
+        return engine.watchRecords(collection.ident());
     }
 }

@@ -1,0 +1,57 @@
+package io.ostraka.node.index;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.core.key.KeyString;
+import io.ostraka.node.member.FolderSpill;
+import io.ostraka.storage.SpillFolder;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import org.bson.BsonDouble;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class EntrySorterTest {
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @ValueSource(ints = {50_000, 10_000_000})
+    void ordersByKeyThenRecordAndDeletesItsFiles(int runBytes) {
+        Random random = new Random(1);
+        List<EntrySorter.Entry> expected = new ArrayList<>();
+        List<EntrySorter.Entry> actual = new ArrayList<>();
+        try (SpillFolder folder = SpillFolder.open(directory, SpillFolder.BYTES_MAX)) {
+            try (EntrySorter sorter = new EntrySorter(new FolderSpill(folder), runBytes)) {
+                for (int record = 1; record <= 20_000; record++) {
+                    int number = random.nextInt(-300, 300);
+                    KeyString key = KeyString.of(
+                            new BsonString("é".repeat(random.nextInt(12))),
+                            random.nextBoolean() ? new BsonInt32(number) : new BsonDouble(number));
+                    expected.add(new EntrySorter.Entry(key, record));
+                    sorter.add(key, record);
+                }
+                assertThat(folder.bytes() > 0).isEqualTo(runBytes == 50_000);
+                sorter.finish();
+                while (sorter.hasNext()) {
+                    actual.add(sorter.next());
+                }
+            }
+            assertThat(folder.bytes()).isZero();
+        }
+        expected.sort(Comparator.comparing(EntrySorter.Entry::key));
+        assertThat(actual).isEqualTo(expected);
+        assertThat(actual.stream()
+                        .map(entry -> entry.key().decode(false, false))
+                        .toList())
+                .isEqualTo(expected.stream()
+                        .map(entry -> entry.key().decode(false, false))
+                        .toList());
+    }
+}

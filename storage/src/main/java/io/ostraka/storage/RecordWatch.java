@@ -1,0 +1,48 @@
+package io.ostraka.storage;
+
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Tracks which records of a collection are written. It reports every completed write that a snapshot taken after its
+ * creation may lack. Thread-safe.
+ */
+@NullMarked
+public final class RecordWatch implements AutoCloseable {
+
+    private final int ident;
+    private final Set<RecordWatch> registry;
+    private final RecordSet changed = new RecordSet();
+    private boolean allChanged;
+
+    RecordWatch(int ident, Set<RecordWatch> registry) {
+        this.ident = ident;
+        this.registry = registry;
+    }
+
+    public synchronized boolean hasChanged(long number) {
+        return allChanged || changed.contains(number);
+    }
+
+    /** Called after the batch is visible. */
+    synchronized void wrote(Batch batch) {
+        for (Batch.Write write : batch.writes(Family.RECORDS)) {
+            if (write.key().length >= Integer.BYTES && Keys.getInt(write.key(), 0) == ident) {
+                if (write.kind() == Batch.Kind.DELETE_RANGE) {
+                    allChanged = true;
+                } else {
+                    changed.add(Keys.getLong(write.key(), Integer.BYTES));
+                }
+            }
+        }
+    }
+
+    synchronized void storeReplaced() {
+        allChanged = true;
+    }
+
+    @Override
+    public void close() {
+        registry.remove(this);
+    }
+}
