@@ -38,10 +38,13 @@ final class Comparison {
     }
 
     void run(int size, Predicate<String> selected) {
-        theirs.reset();
-        // The client's own warm-up would otherwise slow whichever side loads first.
-        var _ = load(theirs, Math.min(size, CLIENT_WARM_UP_ORDERS));
-        List.of(ours, theirs).forEach(Deployment::reset);
+        // The client's own warm-up would otherwise slow whichever side loads first. Both sides get the same.
+        for (Deployment on : List.of(theirs, ours)) {
+            on.reset();
+            var _ = load(on, Math.min(size, CLIENT_WARM_UP_ORDERS));
+            on.reset();
+            on.processes().awaitIdle();
+        }
         report("unordered load", load(ours, size), load(theirs, size));
         List.of(ours, theirs).forEach(on -> loadOthers(on, Math.min(size, FULL_SIZE)));
         List.of(ours, theirs).forEach(on -> on.processes().awaitIdle());
