@@ -176,7 +176,7 @@ public final class ReadView implements AutoCloseable {
                 ? idle
                 : Walk.again(database, engine.handle(place.family()), Keys.ofInt(place.number() + 1));
         try {
-            walk.moveTo(snapshot);
+            walk.moveTo(snapshot, sequence);
         } catch (StorageFailure failed) {
             walk.close();
             throw failed;

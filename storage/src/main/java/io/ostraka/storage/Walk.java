@@ -27,6 +27,9 @@ final class Walk implements AutoCloseable {
     private final ReadOptions options;
     private final RocksIterator iterator;
 
+    /** The sequence number of the snapshot that it was last moved to. */
+    private long sequence = -1;
+
     private Walk(
             RocksDB database,
             ColumnFamilyHandle family,
@@ -65,10 +68,14 @@ final class Walk implements AutoCloseable {
         return iterator;
     }
 
-    /** From now on it sees another moment. */
-    void moveTo(Snapshot snapshot) {
+    /** Moves to a snapshot with the given sequence number. */
+    void moveTo(Snapshot snapshot, long wanted) {
+        if (wanted == sequence) {
+            return;
+        }
         try {
             iterator.refresh(snapshot);
+            sequence = wanted;
         } catch (RocksDBException e) {
             throw new StorageFailure("A storage read failed", e);
         }

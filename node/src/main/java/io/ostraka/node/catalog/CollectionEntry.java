@@ -188,7 +188,12 @@ public record CollectionEntry(
     }
 
     public Optional<IndexEntry> index(String name) {
-        return indexes.stream().filter(index -> index.name().equals(name)).findFirst();
+        for (IndexEntry index : indexes) {
+            if (index.name().equals(name)) {
+                return Optional.of(index);
+            }
+        }
+        return Optional.empty();
     }
 
     /** The hash function shared by this collection's hashed shard key and indexes; empty if it has neither. */

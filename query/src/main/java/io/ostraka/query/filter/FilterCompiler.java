@@ -44,7 +44,11 @@ public final class FilterCompiler {
     }
 
     private static DocumentTest[] compileAll(List<Filter> filters, RunContext context) {
-        return filters.stream().map(filter -> compile(filter, context)).toArray(DocumentTest[]::new);
+        DocumentTest[] tests = new DocumentTest[filters.size()];
+        for (int i = 0; i < tests.length; i++) {
+            tests[i] = compile(filters.get(i), context);
+        }
+        return tests;
     }
 
     static DocumentTest and(DocumentTest[] all) {

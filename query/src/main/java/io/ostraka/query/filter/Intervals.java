@@ -36,7 +36,12 @@ public record Intervals(List<Interval> list) {
 
     /** Whether there are single values only, at least one. */
     public boolean isPoints() {
-        return !list.isEmpty() && list.stream().allMatch(Interval::isPoint);
+        for (Interval interval : list) {
+            if (!interval.isPoint()) {
+                return false;
+            }
+        }
+        return !list.isEmpty();
     }
 
     public boolean isPoint() {
