@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.junit.jupiter.api.RepeatedTest;
@@ -35,6 +36,14 @@ class DistributionTest {
             found.add(at(from + random.nextInt(to - from)));
         }
         return new Distribution.Sample(found, to - from);
+    }
+
+    private static Distribution.Sample evenSample(int keys, int from, int to) {
+        return new Distribution.Sample(
+                IntStream.range(0, keys)
+                        .mapToObj(i -> at(from + i * (to - from) / keys))
+                        .toList(),
+                to - from);
     }
 
     private static void meet(List<ReshardPlan.Part> parts) {
@@ -68,13 +77,13 @@ class DistributionTest {
                 KEY,
                 10,
                 // The same number of keys stands for one and for nine thousand documents.
-                List.of(sample(1_000, 0, 1_000), sample(1_000, 1_000, 10_000)),
+                List.of(evenSample(1_000, 0, 1_000), evenSample(1_000, 1_000, 10_000)),
                 List.of(),
                 SHARDS);
         for (int i = 1; i < parts.size() - 1; i++) {
             int size = parts.get(i).max().getInt32("k").getValue()
                     - parts.get(i).min().getInt32("k").getValue();
-            assertThat(size).as("seed %d", seed).isBetween(700, 1_300);
+            assertThat(size).isBetween(980, 1_020);
         }
     }
 
