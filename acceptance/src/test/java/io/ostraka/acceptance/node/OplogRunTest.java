@@ -45,6 +45,14 @@ class OplogRunTest {
         try (OneNode node = new OneNode(folder);
                 MongoClient client = node.client()) {
             write(client.getDatabase("d").getCollection("things"));
+            Document validation =
+                    client.getDatabase("local").runCommand(Document.parse("{validate: 'oplog.rs', full: true}"));
+            assertThat(validation).containsEntry("valid", true);
+            assertThat(validation.get("nrecords", Number.class).longValue())
+                    .isEqualTo(client.getDatabase("local")
+                            .getCollection("oplog.rs")
+                            .countDocuments())
+                    .isPositive();
             try (View view = node.member().view()) {
                 List<OplogRow> all = new ArrayList<>();
                 long bytes = 0;

@@ -83,7 +83,7 @@ public final class View implements AutoCloseable {
     }
 
     /** What is shown as this collection, if it is none. */
-    Optional<ShownCollection> shown(CollectionEntry collection) {
+    public Optional<ShownCollection> shown(CollectionEntry collection) {
         return shown.isEmpty()
                 ? Optional.empty()
                 : Optional.ofNullable(shown.get(collection.namespace()))

@@ -11,8 +11,11 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.view.Lookup;
+import io.ostraka.node.view.ShownCollection;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.Indexer;
+import io.ostraka.query.execute.Source;
+import io.ostraka.query.filter.Filter;
 import io.ostraka.query.index.IndexKeys;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
@@ -58,7 +61,7 @@ public final class Validation {
     /** Runs all checks. The accessors then return the findings. */
     public Validation run() {
         try {
-            scan();
+            view.shown(collection).ifPresentOrElse(this::scanGenerated, this::scan);
         } catch (StorageFailure e) {
             errors.addFirst("Storage is damaged: " + e.getMessage());
         }
@@ -69,6 +72,29 @@ public final class Validation {
     public Validation inspecting(Consumer<RawDocument> check) {
         inspection = check;
         return this;
+    }
+
+    /** Reads a collection such as the oplog, whose documents are generated and which has no indexes or checksums. */
+    private void scanGenerated(ShownCollection generated) {
+        try (Source.Walk<Source.Stored> walk =
+                generated.source(view, Filter.EVERYTHING).records(false)) {
+            for (Source.Stored stored = walk.next(); stored != null; stored = walk.next()) {
+                operation.checkAlive();
+                records++;
+                inspection.accept(stored.document());
+            }
+        }
+    }
+
+    private static String describe(Totals totals) {
+        return "%d documents of %d bytes with checksum %x (%d orphaned, of %d bytes with checksum %x)"
+                .formatted(
+                        totals.documents(),
+                        totals.bytes(),
+                        totals.all().hashes(),
+                        totals.unowned(),
+                        totals.unownedBytes(),
+                        totals.notOwned().hashes());
     }
 
     private void scan() {
@@ -110,7 +136,7 @@ public final class Validation {
         Totals found = new Totals(all, unowned);
         Totals kept = view.totals(collection);
         if (!found.equals(kept)) {
-            report("Collection statistics are " + kept + ", but the records total " + found);
+            report("Collection statistics report " + describe(kept) + ", but the scan found " + describe(found));
         }
     }
 
