@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -174,6 +175,33 @@ class IndexBuildTest {
             things.createIndex(new Document("k", 1), unique);
             assertThat(things.find().hintString("k_1").map(thing -> thing.getInteger("_id")))
                     .containsExactly(9, 1, 2, 3, 4, 5, 6, 7, 8);
+        }
+    }
+
+    @Test
+    void droppingTheCollectionAbortsTheBuild() throws Exception {
+        try (OneNode node = new OneNode(folder);
+                MongoClient client = node.client();
+                ExecutorService threads = Executors.newSingleThreadExecutor()) {
+            MongoCollection<Document> things = client.getDatabase("built").getCollection("things");
+            Throwable failure = null;
+            while (failure == null) {
+                things.insertMany(IntStream.range(0, DOCUMENTS)
+                        .mapToObj(i -> new Document("n", List.of(i, -i)))
+                        .toList());
+                CompletableFuture<String> build =
+                        CompletableFuture.supplyAsync(() -> things.createIndex(new Document("n", 1)), threads);
+                Document seen = null;
+                while (!build.isDone() && seen == null) {
+                    seen = progress(client);
+                }
+                things.drop();
+                failure = build.handle((_, error) -> error).get();
+            }
+            assertThat(failure.getCause())
+                    .isInstanceOfSatisfying(
+                            MongoCommandException.class,
+                            e -> assertThat(e.getErrorCodeName()).isEqualTo("IndexBuildAborted"));
         }
     }
 

@@ -39,7 +39,7 @@ final class IndexBuild {
     }
 
     void run() {
-        CollectionEntry collection = parts.views().catalog().get(namespace);
+        CollectionEntry collection = IndexWriter.target(parts.views().catalog(), namespace);
         scanned = IndexWriter.find(collection, ident).scanned();
         while (!ended) {
             try (RecordWatch watch = parts.views().watchRecords(collection);
@@ -55,7 +55,7 @@ final class IndexBuild {
     private void scan(EntrySorter sorter) {
         long total;
         try (View view = parts.views().open()) {
-            total = view.totals(view.catalog().get(namespace)).documents();
+            total = view.totals(IndexWriter.target(view.catalog(), namespace)).documents();
         }
         try (KeyScan scan = new KeyScan(parts, namespace, ident, scanned, total, operation)) {
             while (!ended && !sorter.isFull()) {

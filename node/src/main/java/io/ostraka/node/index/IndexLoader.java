@@ -114,7 +114,7 @@ final class IndexLoader {
     }
 
     private ChangeList nextBatch(LockSet locks) {
-        CollectionEntry collection = parts.views().catalog().get(namespace);
+        CollectionEntry collection = IndexWriter.target(parts.views().catalog(), namespace);
         IndexEntry index = IndexWriter.find(collection, ident);
         batch = new ArrayList<>();
         batchBytes = 0;

@@ -10,6 +10,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
@@ -229,6 +230,12 @@ public final class IndexWriter {
         new IndexBuild(parts, namespace, ident, operation).run();
     }
 
+    static CollectionEntry target(Catalog catalog, Namespace namespace) {
+        return catalog.find(namespace)
+                .orElseThrow(() -> INDEX_BUILD_ABORTED.because(
+                        "The index build on %s was aborted: the collection was dropped or renamed", namespace));
+    }
+
     static IndexEntry find(CollectionEntry entry, int ident) {
         return entry.indexes().stream()
                 .filter(index -> index.ident() == ident)
@@ -241,8 +248,8 @@ public final class IndexWriter {
         if (idents.isEmpty()) {
             return;
         }
-        var _ = new CollectionWriter(parts).change(namespace, operation, (_, existing, changes) -> {
-            CollectionEntry entry = present(existing, namespace);
+        var _ = new CollectionWriter(parts).change(namespace, operation, (_, _, changes) -> {
+            CollectionEntry entry = target(parts.views().catalog(), namespace);
             for (int ident : idents) {
                 changes.catalog(new CatalogChange.PutIndex(
                         entry.ident(), find(entry, ident).with(IndexEntry.State.READY)));

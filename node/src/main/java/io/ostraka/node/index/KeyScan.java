@@ -91,7 +91,7 @@ final class KeyScan implements AutoCloseable {
     /** Stops early if the entries grow large, and reaches beyond {@code to} across a gap in the record numbers. */
     private Slice read(long after, long to) {
         try (View view = parts.views().open()) {
-            CollectionEntry collection = view.catalog().get(namespace);
+            CollectionEntry collection = IndexWriter.target(view.catalog(), namespace);
             IndexEntry index = IndexWriter.find(collection, ident);
             List<EntrySorter.Entry> entries = new ArrayList<>();
             long multikey = 0;
