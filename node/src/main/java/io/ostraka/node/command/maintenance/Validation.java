@@ -27,6 +27,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -87,14 +88,15 @@ public final class Validation {
     }
 
     private static String describe(Totals totals) {
-        return "%d documents of %d bytes with checksum %x (%d orphaned, of %d bytes with checksum %x)"
-                .formatted(
-                        totals.documents(),
-                        totals.bytes(),
-                        totals.all().hashes(),
-                        totals.unowned(),
-                        totals.unownedBytes(),
-                        totals.notOwned().hashes());
+        return String.format(
+                Locale.ROOT,
+                "%d documents of %d bytes with checksum %x (%d orphaned, of %d bytes with checksum %x)",
+                totals.documents(),
+                totals.bytes(),
+                totals.all().hashes(),
+                totals.unowned(),
+                totals.unownedBytes(),
+                totals.notOwned().hashes());
     }
 
     private void scan() {
