@@ -369,7 +369,10 @@ final class MigrationRecipient {
         // Before the rows: with them their place is stored, and they are not asked for again.
         SessionIntake.merge(parts, reply, Optional.empty());
         long blockedAt = reply.get("blockedAt").asInt64().getValue();
-        if (!changes.isEmpty()) {
+        // Later changes come from writes outside the range. Applying them would leave DRAINED while the donor commits,
+        // and a refresh at that moment would take over the range without its counters.
+        boolean complete = blockedAt >= 0 && row.getInt64("upTo").getValue() >= blockedAt;
+        if (!changes.isEmpty() && !complete) {
             BsonDocument next = MigrationRecipientState.PULLING.applyTo(row);
             next.put("upTo", new BsonInt64(upTo));
             apply(changes, next);

@@ -7,8 +7,8 @@
  * ({@code _shardsvrMoveSessions}), pages ({@code _shardsvrMovePage}) and then rows of the oplog ({@code _shardsvrMoveRows}).
  *
  * <p><b>What is stored.</b> On the donor {@code config.donations}: the plan, its state, and T0, the cluster time rows are
- * followed from. On the recipient {@code config.receipts}: the plan, its state, the last page and the last row applied,
- * each stored in the entry that applied them.
+ * followed from. On the recipient {@code config.receipts}: the plan, its state, and its clone and oplog positions.
+ * Each position is stored with the batch that reached it, but an idle shard stores only every 16th clone position.
  *
  * <p><b>States of the donor.</b> {@code FOLLOWING}: pages and rows are pulled. {@code BLOCKED}: writers of the range
  * wait, the tail is pulled; longer than the bound and it goes back. {@code COMMITTING}: readers wait too; only the
