@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -14,15 +13,9 @@ import org.bson.Document;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
 
-/** Times single-client workloads in alternating rounds and prints MongoDB's time divided by Ostraka's. */
+/** Loads both sides, runs the single-client workloads, and prints MongoDB's time divided by Ostraka's. */
 @NullMarked
 final class Comparison {
-    static final int WRITE_ROUNDS = 10;
-    private static final int READ_ROUNDS = 5;
-    private static final long WARM_UP_NANOS = 1_000_000_000L;
-    /** Every workload but deleteMany, on which the next one depends, stops repeating after this long. */
-    private static final long ENOUGH_NANOS = 4_000_000_000L;
-
     private static final int LOAD_BATCH = 5_000;
     private static final int CLIENT_WARM_UP_ORDERS = 50_000;
     /** Beyond this number of orders, the other collections stop growing and only a sample is compared at the end. */
@@ -51,7 +44,7 @@ final class Comparison {
         Stream.of(ReadWorkloads.finds(size), ReadWorkloads.pipelines(), WriteWorkloads.all(size))
                 .flatMap(List::stream)
                 .filter(workload -> selected.test(workload.name()))
-                .forEach(this::compare);
+                .forEach(workload -> compare(workload, size));
         Document compared = Document.parse(size > FULL_SIZE ? "{_id: {$gte: " + (size - FULL_SIZE / 10) + "}}" : "{}");
         checkEqual(
                 "stored orders",
@@ -107,46 +100,13 @@ final class Comparison {
         on.collection("customers").createIndex(new Document("home", "2dsphere"));
     }
 
-    private void compare(Workload workload) {
-        boolean write = workload.kind() == Workload.Kind.WRITE;
-        long start = System.nanoTime();
-        // Only Ostraka has a JIT compiler to wait for. Both sides also discard their early rounds.
-        for (int round = -1; !write && System.nanoTime() - start < WARM_UP_NANOS; round--) {
-            var _ = workload.rounds().apply(round).apply(ours);
+    private void compare(Workload workload, int size) {
+        Rounds rounds = new Rounds(workload, ours, theirs);
+        rounds.run(size > FULL_SIZE);
+        report(workload.name(), rounds.ourNanos(), rounds.theirNanos());
+        if (!rounds.remark().isEmpty()) {
+            System.out.println(rounds.remark());
         }
-        List<Long> our = new ArrayList<>();
-        List<Long> their = new ArrayList<>();
-        List<Long> classic = new ArrayList<>();
-        for (int round = 0; round < (write ? WRITE_ROUNDS : READ_ROUNDS); round++) {
-            Function<Deployment, Object> job = workload.rounds().apply(round);
-            Object answer = time(workload, job, ours, our);
-            checkEqual(workload.name(), answer, time(workload, job, theirs, their));
-            if (workload.kind() == Workload.Kind.AGGREGATE) {
-                theirs.useClassicEngine(true);
-                checkEqual(workload.name(), answer, time(workload, job, theirs, classic));
-                theirs.useClassicEngine(false);
-            }
-            if (round > 0
-                    && System.nanoTime() - start > ENOUGH_NANOS
-                    && !workload.name().equals("deleteMany")) {
-                break;
-            }
-        }
-        report(workload.name(), typical(our), Math.min(typical(their), typical(classic.isEmpty() ? their : classic)));
-    }
-
-    private static Object time(Workload workload, Function<Deployment, Object> job, Deployment on, List<Long> times) {
-        long start = System.nanoTime();
-        Object answer = job.apply(on);
-        times.add(System.nanoTime() - start);
-        workload.cleanUp().accept(on);
-        return answer;
-    }
-
-    /** Returns the median of the later half of the rounds. */
-    private static long typical(List<Long> times) {
-        List<Long> later = times.stream().skip(times.size() / 2).sorted().toList();
-        return later.get(later.size() / 2);
     }
 
     static void checkEqual(String name, Object one, Object other) {

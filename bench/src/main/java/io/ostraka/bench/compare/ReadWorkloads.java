@@ -1,13 +1,16 @@
 package io.ostraka.bench.compare;
 
 import com.mongodb.client.FindIterable;
+import com.mongodb.client.model.Aggregates;
 import com.mongodb.client.model.Filters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongBiFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
@@ -18,6 +21,11 @@ import org.jspecify.annotations.NullMarked;
 /** The queries of the comparison. */
 @NullMarked
 final class ReadWorkloads {
+    private static final int PIPELINE_TIMEOUT_SECONDS = 90;
+
+    private static final BsonDocument SUM_OF_VALUES =
+            BsonDocument.parse("{$group: {_id: null, sum: {$sum: '$value'}}}");
+
     private ReadWorkloads() {}
 
     static List<Workload> finds(int size) {
@@ -75,6 +83,18 @@ final class ReadWorkloads {
                         "{}",
                         query -> query),
                 find(
+                        "scan with a case-insensitive regex",
+                        "orders",
+                        "{note: {$regex: 'WORD123 ', $options: 'i'}, status: 'paid'}",
+                        "{}",
+                        query -> query),
+                find(
+                        "index range with an exclusion",
+                        "orders",
+                        "{total: {$lt: 5000}}",
+                        "{}",
+                        query -> query.projection(Document.parse("{items: 0, note: 0}"))),
+                find(
                         "export with a projection",
                         "orders",
                         "{}",
@@ -102,6 +122,12 @@ final class ReadWorkloads {
                         Workload.Kind.FIND,
                         _ -> on -> on.orders()
                                 .distinct("address.city", String.class)
+                                .into(new TreeSet<>())),
+                new Workload(
+                        "distinct from an index",
+                        Workload.Kind.FIND,
+                        _ -> on -> on.orders()
+                                .distinct("customer", Document.parse("{customer: {$lt: 10000}}"), Integer.class)
                                 .into(new TreeSet<>())),
                 repeated(
                         "text search",
@@ -144,6 +170,14 @@ final class ReadWorkloads {
                         "orders",
                         "{$group: {_id: '$customer', spent: {$sum: '$total'}}}, {$sort: {spent: -1, _id: 1}}, {$limit: 10}"),
                 pipeline(
+                        "latest order of each customer",
+                        "orders",
+                        "{$match: {customer: {$lt: 10000}}}, {$sort: {customer: 1, at: -1}}, {$group: {_id: '$customer', total: {$first: '$total'}}}"),
+                pipeline(
+                        "$push of whole documents",
+                        "orders",
+                        "{$match: {total: {$lt: 2000}}}, {$group: {_id: '$address.city', orders: {$push: '$$ROOT'}}}, {$project: {top: {$max: '$orders.total'}}}"),
+                pipeline(
                         "$unwind and $group",
                         "orders",
                         "{$match: {status: 'paid'}}, {$unwind: '$items'}, {$group: {_id: '$items.sku', sold: {$sum: {$multiply: ['$items.quantity', '$items.price']}}}}"),
@@ -167,10 +201,16 @@ final class ReadWorkloads {
                         "time series by hour",
                         "readings",
                         "{$group: {_id: {$dateTrunc: {date: '$at', unit: 'hour'}}, top: {$max: '$value'}}}"),
-                pipeline(
+                new Workload(
                         "time series of one sensor",
-                        "readings",
-                        "{$match: {sensor: 7}}, {$group: {_id: null, sum: {$sum: '$value'}}}"),
+                        Workload.Kind.AGGREGATE,
+                        _ -> on -> IntStream.range(0, 20)
+                                .mapToLong(sensor -> Workload.checksum(
+                                        on.collection("readings")
+                                                .aggregate(List.of(
+                                                        Aggregates.match(Filters.eq("sensor", sensor)), SUM_OF_VALUES)),
+                                        false))
+                                .sum()),
                 repeated(
                         "$sample of 100",
                         20,
@@ -213,6 +253,8 @@ final class ReadWorkloads {
         return new Workload(
                 name,
                 Workload.Kind.AGGREGATE,
-                _ -> on -> Workload.checksum(on.collection(collection).aggregate(parsed), false));
+                _ -> on -> Workload.checksum(
+                        on.collection(collection).aggregate(parsed).maxTime(PIPELINE_TIMEOUT_SECONDS, TimeUnit.SECONDS),
+                        false));
     }
 }

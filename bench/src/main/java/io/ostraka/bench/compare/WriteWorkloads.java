@@ -10,6 +10,8 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.bson.BsonArray;
+import org.bson.BsonValue;
 import org.bson.Document;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
@@ -19,10 +21,12 @@ import org.jspecify.annotations.NullMarked;
 final class WriteWorkloads {
     private static final Document INCREMENT = Document.parse("{$inc: {views: 1}}");
 
+    private static final int CHUNKS = 100;
+
     private WriteWorkloads() {}
 
     static List<Workload> all(int size) {
-        int slice = size / 10 / Comparison.WRITE_ROUNDS;
+        int slice = size / 10 / Rounds.WRITE_ROUNDS;
         return List.of(
                 new Workload(
                         "build a compound index",
@@ -55,6 +59,15 @@ final class WriteWorkloads {
                                                 new Document("$push", new Document("visits", round)))
                                         .getModifiedCount())
                                 .sum()),
+                write(
+                        "$merge of 10,000 groups",
+                        round -> on -> output(
+                                on,
+                                "spent",
+                                "{$match: {customer: {$lt: 10000}}}, {$group: {_id: '$customer', spent: {$sum: '$total'}}}, {$set: {round: "
+                                        + round + "}}, {$merge: 'spent'}")),
+                write("$out", _ -> on -> output(on, "extract", "{$match: {total: {$lt: 5000}}}, {$out: 'extract'}")),
+                write("insert and read 25 MB of files", WriteWorkloads::files),
                 write("queue", round -> on -> consume(on, round)),
                 insert("capped inserts", "log", 0),
                 insert("time series inserts", "readings", size),
@@ -97,6 +110,31 @@ final class WriteWorkloads {
                     .bulkWrite(statements, new BulkWriteOptions().ordered(false))
                     .getModifiedCount();
         });
+    }
+
+    /** Runs a pipeline that writes to {@code target}, and returns the sum of its amounts. */
+    private static RawBsonDocument output(Deployment on, String target, String stages) {
+        on.orders()
+                .aggregate(BsonArray.parse("[" + stages + "]").stream()
+                        .map(BsonValue::asDocument)
+                        .toList())
+                .toCollection();
+        return Objects.requireNonNull(on.collection(target)
+                .aggregate(
+                        List.of(Document.parse("{$group: {_id: null, sum: {$sum: {$ifNull: ['$spent', '$total']}}}}")))
+                .first());
+    }
+
+    /** Stores and reads incompressible chunks of GridFS's size. */
+    private static Function<Deployment, Object> files(int round) {
+        SplittableRandom random = new SplittableRandom(round);
+        List<RawBsonDocument> chunks = Orders.range(round * CHUNKS, CHUNKS, id -> {
+            byte[] data = new byte[255 << 10];
+            random.nextBytes(data);
+            return Orders.raw(new Document("_id", id).append("data", data));
+        });
+        return on -> on.insert("chunks", chunks)
+                + Workload.checksum(on.collection("chunks").find(range("_id", round * CHUNKS, CHUNKS)), false);
     }
 
     private static List<RawBsonDocument> consume(Deployment on, int round) {
