@@ -97,7 +97,7 @@ final class TrainingRequests {
             case "#new" -> document(nextId++);
             case "#few" -> array(5, _ -> generate("#new"));
             case "#batch" -> array(random.nextInt(10) == 0 ? 1_500 : 60, _ -> generate("#new"));
-            case "#measurements" -> array(50, _ -> fill(MEASUREMENT));
+            case "#measurements" -> array(50, _ -> measurement());
             case "#updates" -> array(40, _ -> update(random.nextInt(DOCUMENTS)));
             case "#last" -> new BsonInt32(nextId - 1);
             case "#inserted" ->
@@ -113,6 +113,10 @@ final class TrainingRequests {
                         new BsonDocument("account", new BsonInt32(id % KEYS))
                                 .append("version", new BsonDocument("$gte", new BsonInt32(0))))
                 .append("u", INCREMENT);
+    }
+
+    BsonDocument measurement() {
+        return fill(MEASUREMENT);
     }
 
     BsonDocument document(int id) {

@@ -139,6 +139,13 @@ public final class TrainingWorkload {
                 "{create: 'summaries', viewOn: '" + collections.getLast()
                         + "', pipeline: [{$project: {amount: 1, lines: {$size: '$lines'}}}]}");
         send(connection, "{create: 'series', timeseries: {timeField: 'at', metaField: 'source'}}");
+        // Fewer measurements would not be grouped from blocks of columns.
+        send(
+                connection,
+                BsonDocument.parse("{insert: 'series', ordered: false}")
+                        .append(
+                                "documents",
+                                TrainingRequests.array(3 * TrainingRequests.DOCUMENTS, _ -> requests.measurement())));
         send(connection, "{createIndexes: 'counters', indexes: [{key: {name: 1}, name: 'name', unique: true}]}");
         send(
                 connection,
@@ -152,10 +159,15 @@ public final class TrainingWorkload {
                                 TrainingRequests.array(TrainingRequests.DOCUMENTS, _ -> requests.fill(place))));
     }
 
-    /** Builds an index and migrates a chunk. */
+    /** Builds an index, writes pipeline output and migrates a chunk. */
     private void maintain(TrainingConnection connection, List<String> collections, int turn) throws IOException {
         send(connection, "{createIndexes: 'moved', indexes: [{key: {state: 1, amount: -1}, name: 'built'}]}");
         send(connection, "{dropIndexes: 'moved', index: 'built'}");
+        send(connection, "{aggregate: 'moved', pipeline: [{$limit: 1500}, {$out: 'copy'}], cursor: {}}");
+        send(
+                connection,
+                "{aggregate: 'moved', pipeline: [{$group: {_id: '$account', n: {$sum: " + turn
+                        + "}}}, {$merge: 'totals'}], cursor: {}}");
         if (collections.equals(ROUTED)) {
             send(
                     connection,
