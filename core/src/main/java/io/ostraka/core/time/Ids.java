@@ -1,8 +1,10 @@
 package io.ostraka.core.time;
 
 import io.ostraka.core.Allowed;
+import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import org.bson.types.ObjectId;
 
@@ -10,6 +12,7 @@ import org.bson.types.ObjectId;
 public final class Ids {
     private final Clock clock;
     private final RandomGenerator random;
+    private final AtomicLong objectIds = new AtomicLong();
 
     public Ids(Clock clock, RandomGenerator random) {
         this.clock = clock;
@@ -29,16 +32,13 @@ public final class Ids {
         return new UUID(high, low);
     }
 
-    /** An ObjectId of the present second. The other eight bytes are random: nothing here needs them to rise. */
+    /** Returns an ObjectId of the current second. Its other eight bytes count up from a random start, so IDs ascend. */
     public ObjectId objectId() {
-        byte[] bytes = new byte[12];
-        random.nextBytes(bytes);
-        int seconds = (int) (clock.wallMillis() / 1000);
-        bytes[0] = (byte) (seconds >> 24);
-        bytes[1] = (byte) (seconds >> 16);
-        bytes[2] = (byte) (seconds >> 8);
-        bytes[3] = (byte) seconds;
-        return new ObjectId(bytes);
+        long count = objectIds.updateAndGet(previous -> previous == 0 ? random.nextLong() : previous + 1);
+        return new ObjectId(ByteBuffer.allocate(12)
+                .putInt((int) (clock.wallMillis() / 1000))
+                .putLong(count)
+                .array());
     }
 
     /** A random number from 0 to 1, exclusive: for samples. */
