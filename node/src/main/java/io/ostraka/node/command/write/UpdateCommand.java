@@ -100,10 +100,10 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
             Namespace namespace,
             UpdateRequest.Statement statement,
             Bypass bypass,
-            Variables variables,
+            Variables shared,
             Operation operation) {
+        Variables variables = variables(statement, shared);
         boolean plain = !statement.multi()
-                && statement.constants().isEmpty()
                 && statement.sort().isEmpty()
                 && statement.within().isEmpty();
         return plain
@@ -126,10 +126,7 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
             Variables shared,
             StatementRecorder recorded,
             Operation operation) {
-        Variables variables = statement
-                .constants()
-                .map(constants -> shared.with(constants.toBson()))
-                .orElse(shared);
+        Variables variables = variables(statement, shared);
         return changing.update(
                 namespace,
                 query(statement, variables, reading.collation(namespace, statement.collation())),
@@ -143,6 +140,13 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
                 statement.within(),
                 recorded,
                 operation);
+    }
+
+    private static Variables variables(UpdateRequest.Statement statement, Variables shared) {
+        return statement
+                .constants()
+                .map(constants -> shared.with(constants.toBson()))
+                .orElse(shared);
     }
 
     /** Builds a statement's result, which is also stored for retries. */
