@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -52,15 +53,15 @@ final class RandomSample {
             }
             long first = RecordStore.recordId(rows.key()).number();
             long last = rows.last() ? RecordStore.recordId(rows.key()).number() : first;
+            RandomGenerator random = selection.context().splitRandom();
+            CollectionSource source = new CollectionSource(view, collection, false);
             while (drawn.size() < sample.count()) {
                 if (probes-- == 0) {
                     return Optional.empty();
                 }
                 selection.context().interruption().check();
-                RecordId id = RecordId.of(selection.context().random().nextLong(first, last + 1));
-                if (view.document(collection, id)
-                        .filter(document -> View.owns(collection, document))
-                        .isPresent()) {
+                RecordId id = RecordId.of(random.nextLong(first, last + 1));
+                if (view.document(collection, id).filter(source::owns).isPresent()) {
                     drawn.add(id);
                 }
             }

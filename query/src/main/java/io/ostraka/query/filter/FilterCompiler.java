@@ -11,6 +11,8 @@ import io.ostraka.query.geo.Geometry;
 import io.ostraka.query.geo.StoredGeometry;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.schema.SchemaTest;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.bson.BsonValue;
@@ -21,7 +23,7 @@ public final class FilterCompiler {
 
     public static DocumentTest compile(Filter filter, RunContext context) {
         return switch (filter) {
-            case Filter.And(var all) -> and(compileAll(all, context));
+            case Filter.And(var all) -> and(compileAll(cheapestFirst(all), context));
             case Filter.Or(var any) -> or(compileAll(any, context));
             case Filter.Nor(var none) -> {
                 DocumentTest any = or(compileAll(none, context));
@@ -41,6 +43,25 @@ public final class FilterCompiler {
                         .isPresent();
             case Filter.Always(var matches) -> _ -> matches;
         };
+    }
+
+    /** Moves costly conditions behind the others. An {@code $expr} keeps its place, because earlier ones may guard its errors. */
+    private static List<Filter> cheapestFirst(List<Filter> all) {
+        List<Filter> ordered = new ArrayList<>(all);
+        int fields = 0;
+        while (fields < all.size() && all.get(fields) instanceof Filter.Field) {
+            fields++;
+        }
+        ordered.subList(0, fields).sort(Comparator.comparing(FilterCompiler::isCostly));
+        return ordered;
+    }
+
+    private static boolean isCostly(Filter filter) {
+        return filter instanceof Filter.Field(var _, var test)
+                && (test instanceof ValueTest.Matches
+                        || test instanceof ValueTest.ElementMatches
+                        || test instanceof ValueTest.GeoWithin
+                        || test instanceof ValueTest.GeoIntersects);
     }
 
     private static DocumentTest[] compileAll(List<Filter> filters, RunContext context) {

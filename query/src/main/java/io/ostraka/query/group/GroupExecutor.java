@@ -7,16 +7,18 @@ import static io.ostraka.core.error.ErrorCode.location;
 import static java.util.Objects.requireNonNull;
 
 import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.query.accumulator.Accumulator;
-import io.ostraka.query.accumulator.CollectingAccumulators;
+import io.ostraka.query.accumulator.DocumentPush;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.Scope;
 import io.ostraka.query.expression.TimeBins;
 import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.sort.KeyedRuns;
@@ -30,6 +32,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -47,6 +50,7 @@ import org.jspecify.annotations.Nullable;
 public final class GroupExecutor implements BlockingStage {
     private static final int GROUP_OVERHEAD_BYTES = 160;
     private static final int COUNT_STEP = 256;
+    private static final Expression ROOT = new Expression.Variable("ROOT", Optional.empty());
 
     private static final class Member {
         final BsonValue id;
@@ -175,8 +179,8 @@ public final class GroupExecutor implements BlockingStage {
 
     private void countSpilledPushes(KeyString key, Member member) {
         for (int i = 0; i < member.fields.length; i++) {
-            if (member.fields[i] instanceof CollectingAccumulators.Push push
-                    && push.bytes() > OperatorMemory.STEP_BYTES) {
+            Accumulator push = member.fields[i];
+            if (isPush(group.fields().get(i)) && push.bytes() > OperatorMemory.STEP_BYTES) {
                 spilledPushes
                         .computeIfAbsent(Map.entry(key, i), _ -> new ValueSize("$push"))
                         .grow(push.bytes(), 0);
@@ -233,9 +237,16 @@ public final class GroupExecutor implements BlockingStage {
         List<Stage.Accumulated> fields = group.fields();
         Accumulator[] accumulators = new Accumulator[fields.size()];
         for (int i = 0; i < accumulators.length; i++) {
-            accumulators[i] = AccumulatedFields.make(fields.get(i), id, context);
+            Stage.Accumulated field = fields.get(i);
+            accumulators[i] = isPush(field) && field.input().equals(ROOT)
+                    ? new DocumentPush()
+                    : AccumulatedFields.make(field, id, context);
         }
         return new Member(id, accumulators);
+    }
+
+    private static boolean isPush(Stage.Accumulated field) {
+        return field.kind().name().equals("$push");
     }
 
     private Member member(BsonValue id) {
@@ -276,7 +287,11 @@ public final class GroupExecutor implements BlockingStage {
         Member member = memberOf(scope);
 
         for (int i = 0; i < member.fields.length; i++) {
-            AccumulatedFields.add(group.fields().get(i), member.fields[i], document, scope);
+            if (member.fields[i] instanceof DocumentPush push) {
+                push.add(Metadata.without(document));
+            } else {
+                AccumulatedFields.add(group.fields().get(i), member.fields[i], document, scope);
+            }
         }
         account(member);
     }
@@ -306,6 +321,10 @@ public final class GroupExecutor implements BlockingStage {
 
     private void combine(Member member, RawDocument partial) {
         for (int i = 0; i < member.fields.length; i++) {
+            if (member.fields[i] instanceof DocumentPush push) {
+                combine(push, partial.find(group.fields().get(i).name()));
+                continue;
+            }
             BsonValue gathered = partial.get(group.fields().get(i).name());
             if (gathered == null || !gathered.isDocument()) {
                 throw notPartial();
@@ -315,6 +334,20 @@ public final class GroupExecutor implements BlockingStage {
             } catch (BsonInvalidOperationException | NumberFormatException | NullPointerException e) {
                 throw notPartial(); // A client can run the merging half on arbitrary documents.
             }
+        }
+    }
+
+    private static void combine(DocumentPush push, @Nullable RawCursor state) {
+        RawCursor values =
+                state != null && state.isDocument() ? state.document().find("v") : null;
+        if (values == null || !values.isArray()) {
+            throw notPartial();
+        }
+        for (RawCursor value = values.document().cursor(); value.next(); ) {
+            if (!value.isDocument()) {
+                throw notPartial();
+            }
+            push.add(value.document());
         }
     }
 
@@ -348,7 +381,11 @@ public final class GroupExecutor implements BlockingStage {
     private RawDocument partial(Member member) {
         RawBuilder builder = new RawBuilder().put("_id", member.id);
         for (int i = 0; i < member.fields.length; i++) {
-            builder.put(group.fields().get(i).name(), member.fields[i].partial());
+            if (member.fields[i] instanceof DocumentPush push) {
+                push.putPartial(builder, group.fields().get(i).name());
+            } else {
+                builder.put(group.fields().get(i).name(), member.fields[i].partial());
+            }
         }
         return builder.build();
     }
@@ -359,6 +396,10 @@ public final class GroupExecutor implements BlockingStage {
         }
         RawBuilder builder = new RawBuilder().put("_id", member.id);
         for (int i = 0; i < member.fields.length; i++) {
+            if (member.fields[i] instanceof DocumentPush push) {
+                push.putResult(builder, group.fields().get(i).name());
+                continue;
+            }
             BsonValue value = member.fields[i].result();
             if (!Values.isMissing(value)) {
                 builder.put(group.fields().get(i).name(), value);

@@ -37,6 +37,7 @@ import java.util.Iterator;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.random.RandomGenerator;
 import org.bson.BsonDouble;
 import org.bson.BsonValue;
 
@@ -285,8 +286,9 @@ final class StageStreams {
         }
 
         boolean drawn = sample.part() == Stage.Group.Part.COMBINE;
+        RandomGenerator generator = context.splitRandom();
         DoubleSupplier random =
-                sample.population() > 0 ? lowestOf(sample.population(), context) : context.random()::nextDouble;
+                sample.population() > 0 ? lowestOf(sample.population(), generator) : generator::nextDouble;
         boolean keepsLot = sample.part() == Stage.Group.Part.PARTIAL || sample.tells() && !drawn;
         BlockingStage.forEach(input, context, document -> {
             BsonValue lot = drawn ? document.get(LOT) : new BsonDouble(random.getAsDouble());
@@ -330,14 +332,14 @@ final class StageStreams {
     }
 
     /** Generates, in ascending order, the lowest of {@code population} uniform values, which weights shards by their size. */
-    private static DoubleSupplier lowestOf(long population, RunContext context) {
+    private static DoubleSupplier lowestOf(long population, RandomGenerator random) {
         return new DoubleSupplier() {
             private long remaining = population;
             private double above = 1;
 
             @Override
             public double getAsDouble() {
-                above *= Math.pow(context.random().nextDouble(), 1.0 / remaining--);
+                above *= Math.pow(random.nextDouble(), 1.0 / remaining--);
                 return 1 - above;
             }
         };

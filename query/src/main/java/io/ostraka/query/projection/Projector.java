@@ -31,6 +31,7 @@ public final class Projector {
     private final Projection projection;
     private final RunContext context;
     private final Map<Node, DocumentTest> matchers = new IdentityHashMap<>();
+    private final Map<Branch, String[]> names = new IdentityHashMap<>();
     private Positional positional;
 
     private record Positional(FieldPath path, ArrayPosition position) {}
@@ -84,6 +85,7 @@ public final class Projector {
     }
 
     private void prepare(Branch branch, String prefix, Filter filter) {
+        names.put(branch, branch.fields().keySet().toArray(String[]::new));
         branch.fields().forEach((name, node) -> {
             String path = prefix + name;
             switch (node) {
@@ -159,9 +161,10 @@ public final class Projector {
 
         private void fields(RawDocument document, Branch branch, boolean top) {
             Set<String> seen = new HashSet<>();
+            String[] wanted = names.get(branch);
             RawCursor element = document.cursor();
             while (element.next()) {
-                String name = nameIn(element, branch);
+                String name = nameIn(element, branch, wanted);
                 if (name == null) {
                     if (keepsOthers() || top && Metadata.isField(element)) {
                         out.element(element);
@@ -188,9 +191,9 @@ public final class Projector {
             });
         }
 
-        private String nameIn(RawCursor element, Branch branch) {
-            if (branch.fields().size() <= 4) {
-                for (String name : branch.fields().keySet()) {
+        private String nameIn(RawCursor element, Branch branch, String[] wanted) {
+            if (wanted.length <= FEW_FIELDS) {
+                for (String name : wanted) {
                     if (element.nameEquals(name)) {
                         return name;
                     }

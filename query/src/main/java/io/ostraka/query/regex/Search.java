@@ -49,7 +49,9 @@ final class Search {
         int last = first.op() == Op.TEXT_START ? text.begin() : text.end();
         for (int start = from; start <= last && !limitExceeded; start = nextStart) {
             nextStart = text.after(start);
-            if (mayStart(first, start)) {
+            if (!mayStart(first, start)) {
+                nextStart = skipToCandidate(first, nextStart, last);
+            } else {
                 if (matchAt(start)) {
                     return true;
                 }
@@ -81,6 +83,25 @@ final class Search {
         return step.op() == Op.LITERAL
                 ? text.has(at, step.literal())
                 : step.op() != Op.GREEDY || step.first() == 0 || text.has(at, step.set());
+    }
+
+    /** Skips the ASCII characters that cannot start a match of a leading literal or character class. */
+    private int skipToCandidate(Instruction first, int from, int last) {
+        byte[] bytes = text.bytes();
+        int at = from;
+        if (first.op() == Op.LITERAL) {
+            byte wanted = first.literal()[0];
+            while (at < last && bytes[at] >= 0 && bytes[at] != wanted) {
+                at++;
+            }
+        } else {
+            CodePoints set = first.set();
+            while (at < last && bytes[at] >= 0 && !set.contains(bytes[at])) {
+                at++;
+            }
+        }
+        count(at - from);
+        return at;
     }
 
     private boolean matchAt(int start) {
@@ -162,6 +183,10 @@ final class Search {
     }
 
     private void repeat(int address, Instruction step) {
+        if (step.first() == 1 && step.second() == 1) {
+            position = text.has(position, step.set()) ? text.after(position) : FAILED;
+            return;
+        }
         count(step.first());
         int shortest = text.span(position, step.set(), step.first(), step.first());
         int optional = step.second() - step.first();

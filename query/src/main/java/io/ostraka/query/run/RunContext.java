@@ -1,6 +1,7 @@
 package io.ostraka.query.run;
 
 import io.ostraka.query.collation.Collation;
+import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.bson.BsonArray;
@@ -48,6 +49,11 @@ public record RunContext(
                 ForeignCollections.NONE,
                 AllowedIndexes.ALL,
                 interruption::userRoles);
+    }
+
+    /** Returns a generator for one thread that draws many numbers. The shared generator takes a lock for each. */
+    public RandomGenerator splitRandom() {
+        return new SplittableRandom(random.nextLong());
     }
 
     /** The same, where other collections are read. */

@@ -94,6 +94,24 @@ public final class ValueSize {
         return this;
     }
 
+    /** Adds a document that stays encoded. It counts towards the limits about as it would when decoded. */
+    public void addEncoded(RawDocument document) {
+        long counted = encodedBytes(document, false, 0);
+        grow(counted, document.size() + 2L * OBJECT_OVERHEAD - counted);
+    }
+
+    private long encodedBytes(RawDocument container, boolean array, int level) {
+        descendTo(level + 1);
+        long total = VALUE_BYTES;
+        for (RawCursor element = container.cursor(); element.next(); ) {
+            total += array ? 0 : element.nameLength();
+            total += element.isDocument() || element.isArray()
+                    ? encodedBytes(element.document(), element.isArray(), level + 1)
+                    : Math.max(VALUE_BYTES, (long) element.valueSize() + VALUE_BYTES - Long.BYTES);
+        }
+        return total;
+    }
+
     /** Subtracts a value that was added earlier. */
     public void remove(BsonValue value) {
         count(value, -1, 0);

@@ -186,6 +186,7 @@ class OperatorLimitsTest {
     @ValueSource(
             strings = {
                 "{$group: {_id: 1, a: {$push: '$text'}}}",
+                "{$group: {_id: 1, a: {$push: '$$ROOT'}}}",
                 "{$group: {_id: 1, a: {$addToSet: '$$ROOT'}}}",
                 "{$group: {_id: 1, a: {$lastN: {input: '$text', n: 99}}}}",
                 "{$bucketAuto: {groupBy: '$k', buckets: 1, output: {a: {$maxN: {input: '$text', n: 99}}}}}",

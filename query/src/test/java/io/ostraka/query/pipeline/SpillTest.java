@@ -72,7 +72,7 @@ class SpillTest {
     @Test
     void groupsComeTogetherAgain() {
         isAsInMemory(
-                "{$group: {_id: '$k', n: {$sum: 1}, first: {$first: '$_id'}, last: {$last: '$_id'}, all: {$push: '$text'},"
+                "{$group: {_id: '$k', n: {$sum: 1}, first: {$first: '$_id'}, last: {$last: '$_id'}, all: {$push: '$text'}, whole: {$push: '$$ROOT'},"
                         + " set: {$addToSet: '$_id'}, avg: {$avg: '$_id'}, max: {$max: '$text'},"
                         + " top: {$top: {sortBy: {_id: -1}, output: '$_id'}}, dev: {$stdDevPop: '$_id'}}}",
                 "{$sort: {_id: 1}}",
