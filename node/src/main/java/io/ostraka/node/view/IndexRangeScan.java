@@ -25,6 +25,9 @@ final class IndexRangeScan implements Source.Walk<Source.Entry> {
     /** The end of the last range, if the iterator runs on from one range to the next. */
     private final byte @Nullable [] commonEnd;
 
+    /** The key at which the next step continues, if it must seek. */
+    private byte @Nullable [] target;
+
     private boolean started;
     private boolean onRow;
     private boolean inRange;
@@ -44,7 +47,7 @@ final class IndexRangeScan implements Source.Walk<Source.Entry> {
 
     @Override
     public Source.@Nullable Entry next() {
-        byte[] key = inRange ? keyInRange(backwards ? rows.previous() : rows.next()) : null;
+        byte[] key = inRange ? keyInRange(advance()) : null;
         while (key == null && !closed && ranges.hasNext()) {
             IndexKeyRange range = ranges.next();
             byte[] low = store.from(range.low());
@@ -61,6 +64,20 @@ final class IndexRangeScan implements Source.Walk<Source.Entry> {
                 keys ? IndexStore.keyString(key) : NOT_READ,
                 keys ? rows.shortValue() : NOT_READ,
                 IndexStore.recordId(key));
+    }
+
+    @Override
+    public void seek(byte[] key) {
+        target = inRange ? store.from(key) : null;
+    }
+
+    private boolean advance() {
+        byte[] key = target;
+        if (key == null) {
+            return backwards ? rows.previous() : rows.next();
+        }
+        target = null;
+        return backwards ? rows.seekBack(key) : rows.seek(key);
     }
 
     @Override

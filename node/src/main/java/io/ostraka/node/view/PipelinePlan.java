@@ -2,7 +2,11 @@ package io.ostraka.node.view;
 
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.query.pipeline.Pipeline;
+import io.ostraka.query.plan.GroupSkipPlanner;
 import io.ostraka.query.plan.PlanNode;
+import io.ostraka.query.stage.Stage;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -17,6 +21,23 @@ public record PipelinePlan(PlanNode plan, Pipeline rest) {
     /** Returns empty if the query's own plan should be used. */
     public static Optional<PipelinePlan> of(View view, CollectionEntry collection, Selection selection, Pipeline rest) {
         return RandomSample.draw(view, collection, selection, rest)
-                .or(() -> BlockPlanner.plan(view, collection, selection, rest));
+                .or(() -> BlockPlanner.plan(view, collection, selection, rest))
+                .or(() -> skipWithinGroups(view, collection, selection, rest));
+    }
+
+    private static Optional<PipelinePlan> skipWithinGroups(
+            View view, CollectionEntry collection, Selection selection, Pipeline rest) {
+        if (rest.stages().isEmpty()
+                || !(rest.stages().getFirst() instanceof Stage.Group group)
+                || !GroupSkipPlanner.accepts(selection.query(), group)
+                || view.shown(collection).isPresent()) {
+            return Optional.empty();
+        }
+        return GroupSkipPlanner.rewrite(selection.choose(view, collection).plan(), group)
+                .map(rewrite -> {
+                    List<Stage> stages = new ArrayList<>(rest.stages());
+                    stages.set(0, rewrite.group());
+                    return new PipelinePlan(rewrite.plan(), new Pipeline(stages));
+                });
     }
 }

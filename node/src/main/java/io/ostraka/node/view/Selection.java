@@ -82,17 +82,21 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
 
     /** Runs it for the different values of a path; rows hold at least those. */
     public Execution openDistinct(View view, CollectionEntry collection, FieldPath path) {
-        Optional<PlanNode> scan = distinct(collection, path);
+        Optional<PlanNode> scan = distinct(view, collection, path);
         return scan.isPresent()
                 ? Execution.open(scan.get(), new CollectionSource(view, collection), context)
                 : open(view, collection);
     }
 
     /** The plan by an index alone, where there is one. */
-    public Optional<PlanNode> distinct(CollectionEntry collection, FieldPath path) {
+    public Optional<PlanNode> distinct(View view, CollectionEntry collection, FieldPath path) {
         List<PlannedIndex> indexes = CollectionSource.indexes(collection);
         return Planner.distinct(
-                query, path, set(collection, indexes).orElse(indexes), shardKey(collection), context.limits());
+                query,
+                path,
+                set(collection, indexes).orElse(indexes),
+                view.hasNoOrphans(collection) ? Optional.empty() : shardKey(collection),
+                context.limits());
     }
 
     /** The indexes an administrator has left to this query, if he has said so. */

@@ -3,24 +3,26 @@ package io.ostraka.query.execute;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
-import io.ostraka.core.key.RecordId;
-import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.run.RunContext;
-import java.util.Iterator;
+import io.ostraka.query.value.Values;
 import java.util.List;
 import java.util.Optional;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** A row for each different value of an index's first field, made of the value alone. */
+/** Returns a row for each distinct value of an index's first field. */
+@NullMarked
 final class DistinctScanning extends Operator {
     private final PlanNode.DistinctScan scan;
     private final Source source;
     private final RunContext context;
     private final NodeCounters counters;
     private final boolean[] descending;
-    private final Iterator<IndexKeyRange> ranges;
-    private IndexKeyRange range;
+    private final SkippingScan entries;
 
     DistinctScanning(PlanNode.DistinctScan scan, Source source, RunContext context, NodeCounters counters) {
         super(List.of());
@@ -29,60 +31,47 @@ final class DistinctScanning extends Operator {
         this.context = context;
         this.counters = counters;
         descending = scan.index().descending();
-        ranges = scan.bounds().ranges().iterator();
+        entries = new SkippingScan(
+                source.entries(scan.index(), scan.bounds().ranges(), false, true), descending, false, counters);
     }
 
     @Override
-    public Row next() {
-        while (range != null || ranges.hasNext()) {
-            range = range == null ? ranges.next() : range;
-            Optional<Row> row = first();
-            if (row.isPresent()) {
-                return row.get();
+    public @Nullable Row next() {
+        for (Source.Entry entry = entries.next(); entry != null; entry = entries.next()) {
+            context.interruption().check();
+            counters.oneKey();
+            BsonValue value = new KeyString(entry.key(), entry.typeBits())
+                    .decode(descending)
+                    .getFirst();
+            if (!Values.isNullish(value) || isInDocument(value, entry)) {
+                entries.skipPrefix(List.of(value));
+                return new Row(entry.id(), document(value));
             }
         }
         return null;
     }
 
-    /** The value of the first entry left of the range, which then begins behind all with that value. */
-    private Optional<Row> first() {
-        try (Source.Walk<Source.Entry> entries = source.entries(scan.index(), range, false)) {
-            Source.Entry entry = entries.next();
-            if (entry == null) {
-                range = null;
-                return Optional.empty();
-            }
-            context.interruption().check();
-            counters.oneKey();
-            BsonValue value = value(entry);
-            Optional<RecordId> found = Optional.of(entry.id());
-            if (value.isNull()) {
-                found = withField(entry, entries);
-            }
-            range = new IndexKeyRange(
-                    KeyString.builder().add(value, descending[0]).after(), range.high());
-            return found.map(id -> new Row(id, document(value)));
+    /** Missing fields and empty arrays have the keys of null and undefined, but no value. */
+    private boolean isInDocument(BsonValue value, Source.Entry entry) {
+        counters.oneDocument();
+        Optional<RawDocument> document = source.fetch(entry.id());
+        try (DistinctValues values = new DistinctValues(scan.path(), context)) {
+            document.ifPresent(values::add);
+            return values.contains(value);
         }
     }
 
-    private BsonValue value(Source.Entry entry) {
-        return new KeyString(entry.key(), entry.typeBits()).decode(descending).getFirst();
-    }
-
-    /** A document whose field is null: one without the field has the same key, and no value. */
-    private Optional<RecordId> withField(Source.Entry first, Source.Walk<Source.Entry> entries) {
-        for (Source.Entry entry = first; entry != null && value(entry).isNull(); entry = entries.next()) {
-            context.interruption().check();
-            counters.oneDocument();
-            Optional<RawDocument> document = source.fetch(entry.id());
-            if (document.isPresent() && scan.path().find(document.get()) != null) {
-                return Optional.of(entry.id());
-            }
-        }
-        return Optional.empty();
-    }
-
+    /** Returns a document whose only value at the path is this one. An array is wrapped, or its elements would count. */
     private RawDocument document(BsonValue value) {
-        return new RawBuilder().put(scan.path().text(), value).build();
+        BsonValue nested = value.isArray() ? new BsonArray(List.of(value)) : value;
+        for (int part = scan.path().length() - 1; part > 0; part--) {
+            nested = new BsonDocument(scan.path().part(part), nested);
+        }
+        return new RawBuilder().put(scan.path().first(), nested).build();
+    }
+
+    @Override
+    public void close() {
+        entries.close();
     }
 }

@@ -12,6 +12,7 @@ import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import java.util.HashMap;
 import java.util.Map;
+import org.bson.BsonValue;
 
 /**
  * The different values of a path, for {@code distinct}: gathered from documents on a shard, and again from the shards'
@@ -50,6 +51,10 @@ public final class DistinctValues implements AutoCloseable {
         for (RawCursor value = reply.find("values").document().cursor(); value.next(); ) {
             add(value);
         }
+    }
+
+    boolean contains(BsonValue value) {
+        return values.containsKey(collation.key(value));
     }
 
     /** Returns {@code {values: [...]}}. */

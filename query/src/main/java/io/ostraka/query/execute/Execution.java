@@ -41,7 +41,10 @@ public final class Execution implements AutoCloseable {
      */
     public static Execution open(PlanNode plan, Source source, RunContext context, Set<Metadata> told) {
         NodeCounters counters = new NodeCounters(plan);
-        Execution execution = new Execution(new Opening(source, context, told).open(plan, counters), plan, counters);
+        Execution execution = new Execution(
+                new Opening(source, context, told, plan instanceof PlanNode.FirstPerKey).open(plan, counters),
+                plan,
+                counters);
         context.interruption().began(execution.work());
         return execution;
     }
@@ -144,7 +147,7 @@ public final class Execution implements AutoCloseable {
     }
 
     /** Opens operators, inputs first. */
-    private record Opening(Source source, RunContext context, Set<Metadata> told) {
+    private record Opening(Source source, RunContext context, Set<Metadata> told, boolean skipsKeys) {
         private Source.Walk<Row> open(PlanNode node, NodeCounters counters) {
             List<Source.Walk<Row>> inputs = new ArrayList<>(1);
             for (PlanNode child : node.children()) {
@@ -157,7 +160,8 @@ public final class Execution implements AutoCloseable {
                     new BlockGrouping(blocks, source.blocks().orElseThrow(), context, counters);
                 case PlanNode.Eof _ -> new Operator.Nothing();
                 case PlanNode.CollectionScan scan -> new Scans.OfRecords(scan, source, context, counters);
-                case PlanNode.IndexScan scan -> new Scans.OfEntries(scan, keys, source, context, counters);
+                case PlanNode.IndexScan scan -> new Scans.OfEntries(scan, keys, skipsKeys, source, context, counters);
+                case PlanNode.FirstPerKey first -> new Operator.FirstPerKey(inputs.getFirst(), first.fields());
                 case PlanNode.DistinctScan scan -> new DistinctScanning(scan, source, context, counters);
                 case PlanNode.IdLookup lookup -> new Scans.OfId(lookup, keys, source, counters);
                 case PlanNode.TextMatch match -> new TextMatching(match, inputs.getFirst(), source, context, counters);
@@ -203,6 +207,11 @@ public final class Execution implements AutoCloseable {
         @Override
         public long skip(long count) {
             return counters.skip(operator, count);
+        }
+
+        @Override
+        public void skipEqualKeys(int fields) {
+            operator.skipEqualKeys(fields);
         }
 
         @Override

@@ -153,6 +153,7 @@ public final class NodeCounters {
                     PlanNode.Sort _,
                     PlanNode.Skip _,
                     PlanNode.Limit _,
+                    PlanNode.FirstPerKey _,
                     PlanNode.Project _ -> {}
         }
         if (children.size() == 1) {

@@ -96,6 +96,11 @@ abstract class Operator implements Source.Walk<Row> {
         }
 
         @Override
+        public void skipEqualKeys(int fields) {
+            input().skipEqualKeys(fields);
+        }
+
+        @Override
         public Row next() {
             for (Row row = input().next(); row != null; row = input().next()) {
                 Optional<RawDocument> document = source.fetch(row.id());
@@ -115,6 +120,11 @@ abstract class Operator implements Source.Walk<Row> {
         Owned(Source.Walk<Row> input, Source source) {
             super(List.of(input));
             this.source = source;
+        }
+
+        @Override
+        public void skipEqualKeys(int fields) {
+            input().skipEqualKeys(fields);
         }
 
         @Override
@@ -156,6 +166,24 @@ abstract class Operator implements Source.Walk<Row> {
                 }
             }
             return null;
+        }
+    }
+
+    static final class FirstPerKey extends Operator {
+        private final int fields;
+
+        FirstPerKey(Source.Walk<Row> input, int fields) {
+            super(List.of(input));
+            this.fields = fields;
+        }
+
+        @Override
+        public Row next() {
+            Row row = input().next();
+            if (row != null) {
+                input().skipEqualKeys(fields);
+            }
+            return row;
         }
     }
 

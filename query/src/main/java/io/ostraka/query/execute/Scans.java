@@ -12,6 +12,7 @@ import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.value.Values;
 import java.util.Iterator;
 import java.util.List;
 import org.bson.BsonValue;
@@ -71,13 +72,27 @@ final class Scans {
         /** Records met before, where they may be met again. */
         private final SeenRecords seen;
 
+        private final boolean skipsKeys;
         private Source.Walk<Source.Entry> entries;
+        private Source.Entry last;
 
-        /** @param keys whether rows have documents made of the keys, as where the index covers the query */
-        OfEntries(PlanNode.IndexScan scan, boolean keys, Source source, RunContext context, NodeCounters counters) {
+        /**
+         * Creates a scan, which opens at its first row.
+         *
+         * @param keys whether rows have documents made of the keys, as where the index covers the query
+         * @param skipsKeys whether to honor {@link #skipEqualKeys}, which requires reading the keys
+         */
+        OfEntries(
+                PlanNode.IndexScan scan,
+                boolean keys,
+                boolean skipsKeys,
+                Source source,
+                RunContext context,
+                NodeCounters counters) {
             super(List.of());
             this.scan = scan;
             this.keys = keys || scan.covered();
+            this.skipsKeys = skipsKeys;
             this.source = source;
             this.context = context;
             this.counters = counters;
@@ -96,7 +111,10 @@ final class Scans {
                     if (ranges.isEmpty()) {
                         return null;
                     }
-                    entries = source.entries(scan.index(), ranges, scan.backwards(), keys);
+                    entries = source.entries(scan.index(), ranges, scan.backwards(), keys || skipsKeys);
+                    if (skipsKeys) {
+                        entries = new SkippingScan(entries, descending, scan.backwards(), counters);
+                    }
                 }
                 Source.Entry entry = entries.next();
                 if (entry == null) {
@@ -105,6 +123,7 @@ final class Scans {
                 context.interruption().check();
                 counters.oneKey();
                 if (!repeats || seen.add(entry.id())) {
+                    last = entry;
                     return new Row(entry.id(), keys ? document(scan.index(), entry) : RawDocument.EMPTY);
                 }
             }
@@ -120,6 +139,19 @@ final class Scans {
                 counters.addKeys(step);
             }
             return skipped;
+        }
+
+        @Override
+        public void skipEqualKeys(int fields) {
+            if (entries instanceof SkippingScan skipping) {
+                List<BsonValue> prefix = new KeyString(last.key(), last.typeBits())
+                        .decode(descending)
+                        .subList(0, fields);
+                // Documents with different values, such as undefined and null, can share these keys.
+                if (!Values.isNullish(prefix.getLast())) {
+                    skipping.skipPrefix(prefix);
+                }
+            }
         }
 
         private RawDocument document(IndexDefinition index, Source.Entry entry) {

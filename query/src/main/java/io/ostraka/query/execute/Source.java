@@ -33,6 +33,15 @@ public interface Source {
             return skipped;
         }
 
+        /** Allows a scan of index entries to continue at this key, in its direction. It may ignore the request. */
+        default void seek(byte[] key) {}
+
+        /**
+         * Allows a scan of rows to skip those whose index keys have the last row's values in the first {@code fields}. It may
+         * ignore the request.
+         */
+        default void skipEqualKeys(int fields) {}
+
         @Override
         void close();
     }

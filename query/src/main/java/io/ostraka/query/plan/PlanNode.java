@@ -37,9 +37,12 @@ public sealed interface PlanNode {
     /**
      * The different values of an index's first field: one entry of each, the others are passed over.
      *
-     * @param path the field, at the top of documents
+     * @param path the field, without array positions
      */
-    record DistinctScan(IndexDefinition index, IndexBounds bounds, FieldPath path) implements PlanNode {}
+    record DistinctScan(IndexDefinition index, IndexBounds bounds, long multikey, FieldPath path) implements PlanNode {}
+
+    /** After each row, skips the entries of the index scan below that have the same values in the first {@code fields}. */
+    record FirstPerKey(PlanNode input, int fields) implements PlanNode {}
 
     /** An equality on {@code _id}: one entry, one document. */
     record IdLookup(IndexDefinition index, IndexBounds bounds) implements PlanNode {}
@@ -130,6 +133,7 @@ public sealed interface PlanNode {
             case Skip skip -> List.of(skip.input());
             case Limit limit -> List.of(limit.input());
             case Project project -> List.of(project.input());
+            case FirstPerKey first -> List.of(first.input());
             case Count(var input) -> List.of(input);
         };
     }

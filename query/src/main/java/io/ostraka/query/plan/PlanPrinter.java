@@ -32,6 +32,7 @@ public final class PlanPrinter {
             case PlanNode.GeoNear near ->
                 near.index().method() instanceof AccessMethod.Sphere ? "GEO_NEAR_2DSPHERE" : "GEO_NEAR_2D";
             case PlanNode.DistinctScan _ -> "DISTINCT_SCAN";
+            case PlanNode.FirstPerKey _ -> "FIRST_PER_KEY";
             case PlanNode.TextMatch _ -> "TEXT_MATCH";
             case PlanNode.Fetch _ -> "FETCH";
             case PlanNode.ShardingFilter _ -> "SHARDING_FILTER";
@@ -85,7 +86,8 @@ public final class PlanPrinter {
             case PlanNode.IndexScan scan ->
                 index(document, scan.index(), scan.bounds(), scan.backwards(), scan.multikey());
             case PlanNode.IdLookup(var index, var bounds) -> index(document, index, bounds, false, 0);
-            case PlanNode.DistinctScan scan -> index(document, scan.index(), scan.bounds(), false, 0);
+            case PlanNode.DistinctScan scan -> index(document, scan.index(), scan.bounds(), false, scan.multikey());
+            case PlanNode.FirstPerKey first -> document.put("keyFields", new BsonInt64(first.fields()));
             case PlanNode.TextMatch match -> {
                 document.put("parsedTextQuery", match.text().source());
                 filter(document, match.filter());
@@ -237,6 +239,7 @@ public final class PlanPrinter {
                 text.append(' ').append(by.toDocument()).append(limit > 0 ? " limit " + limit : "");
             case PlanNode.Skip(var unused, var count) -> text.append(' ').append(count);
             case PlanNode.Limit(var unused, var count) -> text.append(' ').append(count);
+            case PlanNode.FirstPerKey first -> text.append(' ').append(first.fields());
             case PlanNode.Project(var unused, var projection, var unused2, var unused3, var unused4, var unused5) ->
                 text.append(' ').append(projection.source().toJson());
             case PlanNode.Eof _,

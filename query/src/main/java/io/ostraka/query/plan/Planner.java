@@ -97,7 +97,7 @@ public final class Planner {
         boolean hinted = query.hint().filter(hint -> !hint.isEmpty()).isPresent();
         if (shardKey.isPresent()
                 || hinted
-                || path.length() > 1
+                || path.hasIndex()
                 || !query.collation().isSimple()) {
             return Optional.empty(); // what is not owned shows only in documents
         }
@@ -111,7 +111,6 @@ public final class Planner {
             if (definition.isOrdered()
                     && first.isValue()
                     && first.path().equals(path)
-                    && index.multikey() == 0
                     && definition.isComplete()
                     && definition.collation().isSimple()
                     && !definition.hidden()) {
@@ -119,7 +118,8 @@ public final class Planner {
                 boolean all = query.filter().isEverything()
                         || candidate.bounds().bounded() == 1 && candidate.decides(planner.candidates.bounded());
                 if (all) {
-                    return Optional.of(new PlanNode.DistinctScan(definition, candidate.bounds(), path));
+                    return Optional.of(
+                            new PlanNode.DistinctScan(definition, candidate.bounds(), index.multikey(), path));
                 }
             }
         }

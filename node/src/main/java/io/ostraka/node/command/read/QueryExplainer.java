@@ -81,7 +81,8 @@ public final class QueryExplainer {
             Operation operation) {
         try (SnapshotOpener.Opened opened = reading.open(operation, namespace)) {
             Selection selection = Selection.of(query, reading.context(operation).with(query.collation()));
-            Optional<PlanNode> scan = opened.collection().flatMap(entry -> selection.distinct(entry, path));
+            Optional<PlanNode> scan =
+                    opened.collection().flatMap(entry -> selection.distinct(opened.view(), entry, path));
             BsonDocument shown = new BsonDocument("explainVersion", new BsonString("1"));
             shown.putAll(
                     scan.isPresent()
