@@ -101,7 +101,7 @@ final class PatternReader {
             } else if (has('x') && sees("#")) {
                 int end = text.indexOf('\n', position);
                 position = end < 0 ? text.length() : end;
-            } else if (has('x') && " \t\n\13\f\r".indexOf(text.charAt(position)) >= 0) {
+            } else if (has('x') && " \t\n\13\f\r\u0085\u200E\u200F\u2028\u2029".indexOf(text.charAt(position)) >= 0) {
                 position++;
             } else {
                 return;

@@ -55,6 +55,14 @@ class PatternTest {
     }
 
     @Test
+    void extendedPatternsIgnoreUnicodeWhiteSpace() {
+        for (int space : new int[] {0x85, 0x200E, 0x200F, 0x2028, 0x2029}) {
+            assertThat(matches("(?x)^a" + Character.toString(space) + "b$", "ab"))
+                    .isTrue();
+        }
+    }
+
+    @Test
     void matchesLongStrings() {
         String text = "ab ".repeat(4_000_000);
         assertThat(matches("^[ab ]*$", text)).isTrue();
