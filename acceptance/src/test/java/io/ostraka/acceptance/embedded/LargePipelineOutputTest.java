@@ -85,13 +85,16 @@ class LargePipelineOutputTest {
     }
 
     @Test
-    void aFailedMergeKeepsOnlyTheEarlierWrites() {
+    void aFailedMergeEndsAfterItsCurrentBatch() {
         database.runCommand(Document.parse("{create: 'checked', validator: {_id: {$ne: 1500}}}"));
         assertThatThrownBy(() -> source.aggregate(pipeline("{$sort: {_id: 1}}, {$merge: 'checked'}"))
                         .toCollection())
                 .hasMessageContaining("DocumentValidationFailure");
         assertThat(database.getCollection("checked").distinct("_id", Integer.class))
-                .containsExactlyElementsOf(IntStream.range(0, 1_500).boxed().toList());
+                .containsExactlyElementsOf(IntStream.range(0, 2_000)
+                        .filter(id -> id != 1_500)
+                        .boxed()
+                        .toList());
     }
 
     @Test

@@ -8,6 +8,8 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.core.key.KeyString;
+import io.ostraka.core.key.KeyStringBuilder;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Scope;
@@ -16,6 +18,7 @@ import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -92,6 +95,19 @@ public final class MergeStatements {
             }
         }
         return document;
+    }
+
+    /** Whether two results of {@link #document} have the same target, so that their order matters. */
+    public boolean repeatsKey(List<RawDocument> documents) {
+        Set<KeyString> keys = new HashSet<>();
+        for (RawDocument document : documents) {
+            KeyStringBuilder key = KeyString.builder();
+            on.forEach(path -> key.add(context.collation().fold(path.find(document)), false));
+            if (!keys.add(key.build())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the update statement for a result of {@link #document}. */

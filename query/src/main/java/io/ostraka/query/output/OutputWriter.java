@@ -118,12 +118,12 @@ public final class OutputWriter {
     }
 
     private void insert(Namespace target, List<RawDocument> documents) {
-        RawDocument body = body("insert", target).build();
+        RawDocument body = body("insert", target, false).build();
         check(destination.insert(target, documents, command("insert", target, body)));
     }
 
     private void update(Stage.Merge merge, MergeStatements statements, Namespace target, List<RawDocument> documents) {
-        RawDocument body = body("update", target)
+        RawDocument body = body("update", target, statements.repeatsKey(documents))
                 .put("let", RawDocument.of(merge.outer().toLet()))
                 .build();
         List<RawDocument> updates =
@@ -141,12 +141,11 @@ public final class OutputWriter {
         return operation.part(name, body, operation.options().ofWrite(target.database()));
     }
 
-    private RawBuilder body(String command, Namespace target) {
+    /** An unordered batch continues after an error, and a router sends it to all shards at once. */
+    private RawBuilder body(String command, Namespace target, boolean ordered) {
         return new RawBuilder()
                 .put(command, target.collection())
-
-                // Updates may depend on each other; an insert that fails does not stop the rest of its batch.
-                .put("ordered", command.equals("update"))
+                .put("ordered", ordered)
                 .put("bypassDocumentValidation", bypassValidation);
     }
 
