@@ -12,7 +12,7 @@ import org.bson.types.ObjectId;
 public final class Ids {
     private final Clock clock;
     private final RandomGenerator random;
-    private final AtomicLong objectIds = new AtomicLong();
+    private final AtomicLong documentIds = new AtomicLong();
 
     public Ids(Clock clock, RandomGenerator random) {
         this.clock = clock;
@@ -32,12 +32,20 @@ public final class Ids {
         return new UUID(high, low);
     }
 
-    /** Returns an ObjectId of the current second. Its other eight bytes count up from a random start, so IDs ascend. */
+    /** Returns an ObjectId of the current second and eight random bytes. Callers may derive neighboring IDs from it. */
     public ObjectId objectId() {
-        long count = objectIds.updateAndGet(previous -> previous == 0 ? random.nextLong() : previous + 1);
+        return ofCurrentSecond(random.nextLong());
+    }
+
+    /** Returns an {@code _id} for a user's document. It counts up from a random start, so inserts append to the index. */
+    public ObjectId documentId() {
+        return ofCurrentSecond(documentIds.updateAndGet(previous -> previous == 0 ? random.nextLong() : previous + 1));
+    }
+
+    private ObjectId ofCurrentSecond(long suffix) {
         return new ObjectId(ByteBuffer.allocate(12)
                 .putInt((int) (clock.wallMillis() / 1000))
-                .putLong(count)
+                .putLong(suffix)
                 .array());
     }
 

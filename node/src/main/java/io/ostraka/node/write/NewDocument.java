@@ -42,7 +42,7 @@ public final class NewDocument {
         }
         RawBuilder builder = new RawBuilder(document.size() + 24);
         if (id == null) {
-            builder.put("_id", new BsonObjectId(ids.objectId()));
+            builder.put("_id", new BsonObjectId(ids.documentId()));
         } else {
             builder.element(id);
         }

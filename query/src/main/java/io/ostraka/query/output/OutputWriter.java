@@ -83,7 +83,7 @@ public final class OutputWriter {
 
     private void merge(Stage.Merge merge, Namespace target, DocumentStream documents, RunContext context) {
         MergeStatements.checkTarget(merge, target.database());
-        MergeStatements statements = new MergeStatements(merge, onFields(merge, target), context, ids::objectId);
+        MergeStatements statements = new MergeStatements(merge, onFields(merge, target), context, ids::documentId);
         forEachBatch(documents, batch -> {
             List<RawDocument> checked = batch.stream().map(statements::document).toList();
             if (statements.inserts()) {

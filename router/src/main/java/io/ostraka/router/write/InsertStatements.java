@@ -56,7 +56,7 @@ public final class InsertStatements implements Statements {
             named[index] = document.find("_id") != null
                     ? document
                     : new RawBuilder(document.size() + 32)
-                            .put("_id", new BsonObjectId(ids.objectId()))
+                            .put("_id", new BsonObjectId(ids.documentId()))
                             .elements(document)
                             .build();
         }

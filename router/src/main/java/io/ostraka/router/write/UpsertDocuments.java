@@ -60,7 +60,7 @@ public final class UpsertDocuments {
         return Updater.of(
                 update,
                 FilterParser.parse(filter.toBson(), all),
-                new UpdateContext(context.with(collation), services.ids()::objectId));
+                new UpdateContext(context.with(collation), services.ids()::documentId));
     }
 
     private static List<RawDocument> documents(Optional<RawDocument> array) {

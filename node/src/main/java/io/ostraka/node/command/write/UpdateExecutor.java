@@ -133,7 +133,7 @@ public final class UpdateExecutor {
     }
 
     private Updater updater(Update update, Filter filter, Selection selection) {
-        return Updater.of(update, filter, new UpdateContext(selection.context(), ids::objectId));
+        return Updater.of(update, filter, new UpdateContext(selection.context(), ids::documentId));
     }
 
     private static Update parse(
