@@ -167,6 +167,26 @@ class IndexSkipTest {
     }
 
     @Test
+    void shardsPickTheDocumentsOfGroupsByTheShardKey() {
+        new Admin(client).run("{shardCollection: 'skip.hashed', key: {k: 'hashed'}}");
+        collection("hashed").insertMany(collection("plain").find().into(new ArrayList<>()));
+        collection("hashed").createIndex(BsonDocument.parse("{k: 1, t: -1}"));
+        for (String stages : List.of(
+                "{$sort: {k: 1, t: -1}}, {$group: {_id: '$k', v: {$first: '$$ROOT'}}}",
+                "{$match: {v: 3}}, {$sort: {k: 1, t: -1}}, {$group: {_id: '$k', v: {$last: '$_id'}}}",
+                "{$sort: {t: 1}}, {$group: {_id: '$k', v: {$last: '$_id'}}}, {$sort: {v: 1}}, {$limit: 9}",
+                "{$sort: {t: 1}}, {$limit: 50}, {$group: {_id: '$k', v: {$last: '$_id'}}}",
+                "{$sort: {t: 1}}, {$group: {_id: '$v', v: {$first: '$_id'}}}")) {
+            assertThat(collection("hashed").aggregate(pipeline(stages)))
+                    .as(stages)
+                    .isNotEmpty()
+                    .containsExactlyInAnyOrderElementsOf(collection("plain").aggregate(pipeline(stages)));
+        }
+        assertThat(explain("{aggregate: 'hashed', cursor: {}, pipeline: [{$sort: {k: 1}}, {$group: {_id: '$k'}}]}"))
+                .contains("FIRST_PER_KEY");
+    }
+
+    @Test
     void distinctLeavesOutOrphans() {
         Admin admin = new Admin(client);
         admin.run("{shardCollection: 'skip.sharded', key: {k: 1}}");

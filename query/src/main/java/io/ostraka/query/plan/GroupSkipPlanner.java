@@ -22,11 +22,14 @@ public final class GroupSkipPlanner {
 
     private GroupSkipPlanner() {}
 
-    /** Whether the stage groups by one field and has only {@code $first} or only {@code $last} accumulators. */
+    /** Whether the query and the stage allow skipping, given a suitable index. */
     public static boolean accepts(FindQuery query, Stage.Group group) {
+        return query.collation().isSimple() && query.metadata().isEmpty() && picksOneDocument(group);
+    }
+
+    /** Whether the stage groups by one field and has only {@code $first} or only {@code $last} accumulators. */
+    public static boolean picksOneDocument(Stage.Group group) {
         return group.part() != Stage.Group.Part.COMBINE
-                && query.collation().isSimple()
-                && query.metadata().isEmpty()
                 && group.id() instanceof Expression.Field(var path)
                 && !path.hasIndex()
                 && (hasOnly(group, "$first") || hasOnly(group, "$last"));
@@ -69,7 +72,7 @@ public final class GroupSkipPlanner {
         };
     }
 
-    /** The last document of a group is the first in the reversed scan. */
+    /** The last document of a group is the first in the reversed scan. A merging {@code $last} accepts the state of a {@code $first}. */
     private static Stage.Group withFirst(Stage.Group group) {
         BsonDocument source = group.source().clone();
         List<Stage.Accumulated> fields = new ArrayList<>();

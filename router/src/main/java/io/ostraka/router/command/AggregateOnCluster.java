@@ -350,7 +350,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
             return new Half(
                     cursor, target.shards().isEmpty() ? pipeline : new Pipeline(List.of()), collation, snapshot);
         }
-        Pipeline.Split split = pipeline.split();
+        Pipeline.Split split = routing.split(pipeline, sent.collation());
         OpenOnShards.Opened opened =
                 opener.open(database, target.shards(), shard -> sent.half(split, routing, shard), false, operation);
         services.gather().targets().count(TargetCounters.Kind.AGGREGATE, routing, target.shards());

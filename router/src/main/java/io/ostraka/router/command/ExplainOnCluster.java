@@ -143,11 +143,14 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
                         target, split, ask(routing, target, forShards, verbosity, operation), sent, operation);
             };
             if (!pipeline.readsOthers()) {
-                return explain.apply(target.shards().size() > 1 ? Optional.of(pipeline.split()) : Optional.empty());
+                return explain.apply(
+                        target.shards().size() > 1
+                                ? Optional.of(routing.split(pipeline, request.collation()))
+                                : Optional.empty());
             }
             return ColocatedJoins.attempt(
                             services, routing, request.pipeline(), operation, () -> explain.apply(Optional.empty()))
-                    .orElseGet(() -> explain.apply(Optional.of(pipeline.split())));
+                    .orElseGet(() -> explain.apply(Optional.of(routing.split(pipeline, request.collation()))));
         });
     }
 

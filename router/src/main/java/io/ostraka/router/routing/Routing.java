@@ -4,11 +4,14 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.collation.Collation;
+import io.ostraka.query.pipeline.Pipeline;
+import io.ostraka.query.pipeline.ShardLocalGroups;
 import io.ostraka.query.timeseries.TimeSeries;
 import java.util.Optional;
 import java.util.Set;
@@ -37,6 +40,16 @@ public record Routing(
     /** How strings compare for a command that may say it: as it says, or as its collection does by itself. */
     public Collation collation(Optional<RawDocument> asked) {
         return Collation.of(asked.isPresent() ? asked : defaultCollation);
+    }
+
+    /** Splits a pipeline into the parts for this collection's shards and for the router. */
+    public Pipeline.Split split(Pipeline pipeline, Optional<RawDocument> askedCollation) {
+        return table.map(RoutingTable::key)
+                .filter(key -> key.size() == 1 && key.defaults().isEmpty())
+                .filter(_ -> timeSeries.isEmpty() && collation(askedCollation).isSimple())
+                .flatMap(key -> ShardLocalGroups.split(
+                        pipeline, FieldPath.of(key.fields().getFirst())))
+                .orElseGet(pipeline::split);
     }
 
     /** Whether its documents are those of the collection that has, or had, this UUID. */
