@@ -88,6 +88,11 @@ record Deployment(ProcessCluster processes, MongoClient client, boolean sharded)
                 .size();
     }
 
+    /** MongoDB can take hours for a pipeline on large data. Ostraka has no limit, so its time is never understated. */
+    int pipelineTimeoutSeconds() {
+        return processes.runsThisBuild() ? 0 : 90;
+    }
+
     /** Selects MongoDB's query engine. */
     void useClassicEngine(boolean classic) {
         processes

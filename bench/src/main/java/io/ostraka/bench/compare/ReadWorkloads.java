@@ -21,7 +21,6 @@ import org.jspecify.annotations.NullMarked;
 /** The queries of the comparison. */
 @NullMarked
 final class ReadWorkloads {
-    private static final int PIPELINE_TIMEOUT_SECONDS = 90;
 
     private static final BsonDocument SUM_OF_VALUES =
             BsonDocument.parse("{$group: {_id: null, sum: {$sum: '$value'}}}");
@@ -254,7 +253,9 @@ final class ReadWorkloads {
                 name,
                 Workload.Kind.AGGREGATE,
                 _ -> on -> Workload.checksum(
-                        on.collection(collection).aggregate(parsed).maxTime(PIPELINE_TIMEOUT_SECONDS, TimeUnit.SECONDS),
+                        on.collection(collection)
+                                .aggregate(parsed)
+                                .maxTime(on.pipelineTimeoutSeconds(), TimeUnit.SECONDS),
                         false));
     }
 }

@@ -155,6 +155,10 @@ public final class ProcessCluster implements AutoCloseable {
         }
     }
 
+    public boolean runsThisBuild() {
+        return installation.isEmpty();
+    }
+
     public Path directory() {
         return directory;
     }
