@@ -23,7 +23,7 @@ import java.util.Arrays;
 public final class Main {
     private static final String HELP = """
             Usage: ostraka bench load [OPTION ...]      load over the official Java driver; --help lists the options
-                   ostraka bench compare DIR [SHAPE [ORDERS [PATTERN]]]  40 workloads beside the MongoDB in DIR; SHAPE is member, replicas or shards
+                   ostraka bench compare DIR [SHAPE [ORDERS [PATTERN]]]  48 workloads beside the MongoDB in DIR; SHAPE is member, replicas or shards
                    ostraka bench concurrent DIR [SHAPE [ORDERS [WARM_UP]]]  single operations from 16 threads beside MongoDB
                    ostraka bench rebalance DIR [shards ORDERS]  migration and resharding beside MongoDB
                    ostraka bench rocks [SECONDS]        RocksDB alone: the limit of the storage
