@@ -21,6 +21,7 @@ import io.ostraka.node.write.SessionRecord;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteParts;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,9 @@ public final class HeldSession implements AutoCloseable {
     private SessionRecord record;
     /** The overflow results of the current txnNumber; loaded on first use. */
     private @Nullable List<SessionRecord.Run> older;
+
+    /** No statement from this number on has a result, so a new one needs no search. -1 until first use. */
+    private long unrecordedFrom = -1;
 
     private final Map<Integer, RawDocument> fresh = new LinkedHashMap<>();
     private final Map<Integer, RawDocument> idle = new LinkedHashMap<>();
@@ -110,17 +114,29 @@ public final class HeldSession implements AutoCloseable {
 
     /** Returns the statement's original result, if it has run. */
     public Optional<RawDocument> first(int statement) {
-        if (!isRetryable()) {
+        if (!isRetryable() || statement >= unrecordedFrom()) {
             return Optional.empty();
         }
         Optional<RawDocument> known = record.first(statement);
-        if (known.isPresent() || record.parts() == 0) {
-            return known;
+        return known.isPresent() || older == null ? known : SessionRecord.first(older, statement);
+    }
+
+    private long unrecordedFrom() {
+        if (unrecordedFrom < 0) {
+            if (older == null && record.parts() > 0) {
+                older = older(parts, record);
+            }
+            unrecordedFrom = Math.max(end(record.runs()), older == null ? 0 : end(older));
         }
-        if (older == null) {
-            older = older(parts, record);
+        return unrecordedFrom;
+    }
+
+    private static long end(List<SessionRecord.Run> runs) {
+        long end = 0;
+        for (SessionRecord.Run run : runs) {
+            end = Math.max(end, (long) run.first() + run.count());
         }
-        return SessionRecord.first(older, statement);
+        return end;
     }
 
     /** Reads a record's overflow results. */
@@ -148,7 +164,8 @@ public final class HeldSession implements AutoCloseable {
      * not rerun it.
      */
     public void idle(int statement, RawDocument answer) {
-        if (isRetryable() && record.first(statement).isEmpty()) {
+        if (isRetryable()
+                && (statement >= unrecordedFrom() || record.first(statement).isEmpty())) {
             idle.put(statement, answer);
         }
     }
@@ -187,6 +204,7 @@ public final class HeldSession implements AutoCloseable {
         SessionRecord before = record;
         Map<Integer, RawDocument> answers = new LinkedHashMap<>(idle);
         answers.putAll(fresh);
+        unrecordedFrom = Math.max(unrecordedFrom(), Collections.max(answers.keySet()) + 1L);
         record = record.with(answers, Optional.of(touched), parts.clock().wallMillis());
         fresh.clear();
         if (record.isFull()) {

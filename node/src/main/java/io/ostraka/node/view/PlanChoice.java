@@ -1,6 +1,7 @@
 package io.ostraka.node.view;
 
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.query.execute.Trial;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.plan.PlanCache;
@@ -8,6 +9,7 @@ import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.plan.PlanPrinter;
 import io.ostraka.query.plan.QueryShape;
 import io.ostraka.query.run.RunContext;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,13 +44,14 @@ public record PlanChoice(
             return only(plans.getFirst());
         }
         QueryShape shape = QueryShape.of(query);
-        List<String> indexes = collection.indexes().stream()
-                .map(index -> index.name() + index.ident() + index.definition().hidden())
-                .toList();
+        List<Long> indexes = new ArrayList<>(collection.indexes().size());
+        for (IndexEntry index : collection.indexes()) {
+            indexes.add(2L * index.ident() + (index.definition().hidden() ? 1 : 0));
+        }
         Optional<PlanCache.Cached> cached = view.plans().find(collection.ident(), indexes, shape);
         if (cached.isPresent()) {
             for (PlanNode plan : plans) {
-                if (PlanPrinter.form(plan).equals(cached.get().form())) {
+                if (PlanPrinter.isSameForm(plan, cached.get().form())) {
                     return new PlanChoice(plan, without(plans, plan), cached, false);
                 }
             }
@@ -59,7 +62,7 @@ public record PlanChoice(
                 collection.ident(),
                 indexes,
                 shape,
-                PlanPrinter.form(best.plan()),
+                best.plan(),
                 best.works(),
                 best.returned(),
                 context.nowMillis(),
@@ -71,6 +74,8 @@ public record PlanChoice(
 
     @SuppressWarnings("ReferenceEquality") // two plans may be alike
     private static List<PlanNode> without(List<PlanNode> plans, PlanNode one) {
-        return plans.stream().filter(each -> each != one).toList();
+        List<PlanNode> others = new ArrayList<>(plans);
+        others.removeIf(each -> each == one);
+        return others;
     }
 }

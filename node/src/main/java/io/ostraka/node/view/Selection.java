@@ -6,6 +6,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.execute.Row;
@@ -16,7 +17,6 @@ import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.TextFilters;
 import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.index.AccessMethod;
-import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.plan.PlanCache;
@@ -28,6 +28,7 @@ import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.Work;
 import io.ostraka.query.sort.SortPattern;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -193,11 +194,19 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
 
     /** What tells whether a document is owned: with defaults only it itself, as index keys do not tell null from missing. */
     private static Optional<List<IndexField>> shardKey(CollectionEntry collection) {
-        return collection
-                .ownership()
-                .map(ownership -> ownership.key().defaults().isEmpty()
-                        ? IndexDefinition.fields(RawDocument.of(ownership.key().pattern()))
-                        : List.of(IndexField.OF_DOCUMENTS));
+        if (collection.ownership().isEmpty()) {
+            return Optional.empty();
+        }
+        ShardKey key = collection.ownership().get().key();
+        if (!key.defaults().isEmpty()) {
+            return Optional.of(List.of(IndexField.OF_DOCUMENTS));
+        }
+        List<IndexField> fields = new ArrayList<>();
+        for (String field : key.fields()) {
+            // The planner needs only the paths.
+            fields.add(new IndexField(FieldPath.of(field), IndexField.Kind.ASCENDING));
+        }
+        return Optional.of(fields);
     }
 
     /** Whether an index alone might answer part of the query if there were no shard filter. */

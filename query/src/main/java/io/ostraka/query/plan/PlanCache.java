@@ -27,7 +27,7 @@ public final class PlanCache {
      *
      * @param collection where
      * @param indexes of the collection as they were
-     * @param form which plan it is
+     * @param form the plan, with the values of the query that was tried
      * @param works entries and documents it looked at in the trial
      * @param returned rows it gave there
      * @param createdMillis when
@@ -36,9 +36,9 @@ public final class PlanCache {
      */
     public record Cached(
             int collection,
-            List<String> indexes,
+            List<Long> indexes,
             QueryShape shape,
-            String form,
+            PlanNode form,
             long works,
             long returned,
             long createdMillis,
@@ -86,7 +86,7 @@ public final class PlanCache {
     private final Map<Key, IndexFilter> filters = new LinkedHashMap<>();
 
     /** The plan for a shape, if the collection has the indexes it had then. */
-    public synchronized Optional<Cached> find(int collection, List<String> indexes, QueryShape shape) {
+    public synchronized Optional<Cached> find(int collection, List<Long> indexes, QueryShape shape) {
         return Optional.ofNullable(entries.get(new Key(collection, shape)))
                 .filter(entry -> entry.indexes.equals(indexes));
     }

@@ -179,19 +179,29 @@ public final class PlanPrinter {
         return pattern;
     }
 
-    /** Which plan it is, whatever the values are that are asked for: its nodes and indexes. */
-    public static String form(PlanNode node) {
-        String index = switch (node) {
+    /** Whether two plans have the same nodes and indexes, whatever values they look for. */
+    public static boolean isSameForm(PlanNode one, PlanNode other) {
+        boolean same = switch (one) {
             case PlanNode.IndexScan scan ->
-                " " + scan.index().name() + (scan.backwards() ? " backward " : " ")
-                        + scan.bounds().over();
-            case PlanNode.IdLookup lookup -> " " + lookup.index().name();
-            case PlanNode.GeoNear near -> " " + near.index().name();
-            default -> "";
+                other instanceof PlanNode.IndexScan that
+                        && scan.index().name().equals(that.index().name())
+                        && scan.backwards() == that.backwards()
+                        && scan.bounds().over().equals(that.bounds().over());
+            case PlanNode.IdLookup lookup ->
+                other instanceof PlanNode.IdLookup that
+                        && lookup.index().name().equals(that.index().name());
+            case PlanNode.GeoNear near ->
+                other instanceof PlanNode.GeoNear that
+                        && near.index().name().equals(that.index().name());
+            default -> stage(one).equals(stage(other));
         };
-        return stage(node)
-                + index
-                + node.children().stream().map(PlanPrinter::form).toList();
+        List<PlanNode> ours = one.children();
+        List<PlanNode> theirs = other.children();
+        same &= ours.size() == theirs.size();
+        for (int i = 0; same && i < ours.size(); i++) {
+            same = isSameForm(ours.get(i), theirs.get(i));
+        }
+        return same;
     }
 
     /** One line a node, leaves last: {@code FETCH filter=…} and below it, indented, {@code IXSCAN a_1 a: [1, 1]}. */

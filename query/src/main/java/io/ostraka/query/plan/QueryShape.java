@@ -1,11 +1,13 @@
 package io.ostraka.query.plan;
 
+import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.FilterPrinter;
+import io.ostraka.query.sort.SortPattern;
 import java.util.Locale;
+import java.util.Map;
 import java.util.TreeSet;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonInt32;
 import org.bson.BsonValue;
 
 /**
@@ -14,38 +16,63 @@ import org.bson.BsonValue;
  * @param text all that counts
  */
 public record QueryShape(String text) {
-    private static final BsonValue ANY = new BsonInt32(1);
-
-    /** All that a plan's worth hangs on. */
+    /** Returns everything that the choice of a plan depends on. */
     public static QueryShape of(FindQuery query) {
-        String read = query.read().map(fields -> new TreeSet<>(fields) + "read").orElse("");
-        return new QueryShape(
-                plain(query).text + (query.limit() > 0 ? "limited" : "") + (query.countOnly() ? "counted" : "") + read);
+        StringBuilder text = plainText(query);
+        text.append(query.limit() > 0 ? "limited" : "").append(query.countOnly() ? "counted" : "");
+        if (query.read().isPresent()) {
+            for (FieldPath path : new TreeSet<>(query.read().get())) {
+                appendName(text, path.text());
+            }
+            text.append("read");
+        }
+        return new QueryShape(text.toString());
     }
 
-    /** What a client names a shape by: filter, sort, projection and collation. */
+    /** Returns the parts by which a client names a shape: filter, sort, projection and collation. */
     public static QueryShape plain(FindQuery query) {
-        BsonDocument projection = query.projection().map(each -> each.source()).orElseGet(BsonDocument::new);
-        String values = values(FilterPrinter.print(query.filter())).toString();
-        return new QueryShape(values
-                + query.sort().toDocument()
-                + projection
-                + (query.collation().isSimple() ? "" : query.collation().toDocument()));
+        return new QueryShape(plainText(query).toString());
     }
 
-    /** A filter whose operands are all alike; of an operand only whether it is a document of operators counts. */
-    private static BsonValue values(BsonValue value) {
+    private static StringBuilder plainText(FindQuery query) {
+        StringBuilder text = new StringBuilder(128);
+        append(text, FilterPrinter.print(query.filter()), false);
+        for (SortPattern.Part part : query.sort().parts()) {
+            appendName(text, part.path().text()).append(part.descending() ? '-' : '+');
+        }
+        if (query.projection().isPresent()) {
+            append(text, query.projection().get().source(), true);
+        }
+        return query.collation().isSimple()
+                ? text
+                : text.append(query.collation().toDocument());
+    }
+
+    /** Appends a value's structure. A filter's operands are left out. */
+    private static void append(StringBuilder text, BsonValue value, boolean withValues) {
         if (value instanceof BsonDocument document) {
-            BsonDocument shape = new BsonDocument();
-            document.forEach((name, inner) -> shape.put(name, isOperand(name) ? ANY : values(inner)));
-            return shape;
+            text.append('{');
+            for (Map.Entry<String, BsonValue> field : document.entrySet()) {
+                appendName(text, field.getKey());
+                if (withValues || !isOperand(field.getKey())) {
+                    append(text, field.getValue(), withValues);
+                }
+            }
+            text.append('}');
+        } else if (value instanceof BsonArray array) {
+            text.append('[');
+            for (BsonValue element : array) {
+                append(text, element, withValues);
+            }
+            text.append(']');
+        } else {
+            text.append(withValues ? value : "?");
         }
-        if (value instanceof BsonArray array) {
-            BsonArray shape = new BsonArray();
-            array.forEach(each -> shape.add(values(each)));
-            return shape;
-        }
-        return ANY;
+    }
+
+    /** The length keeps a name from being mistaken for structure. */
+    private static StringBuilder appendName(StringBuilder text, String name) {
+        return text.append(name.length()).append(':').append(name);
     }
 
     private static boolean isOperand(String name) {

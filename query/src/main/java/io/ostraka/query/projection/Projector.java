@@ -1,5 +1,7 @@
 package io.ostraka.query.projection;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -28,6 +30,9 @@ public final class Projector {
     /** The fields of a projection that only keeps a few top-level fields; otherwise null. */
     private final String[] keptNames;
 
+    /** Has the bit of each kept name's length in bytes, modulo 64, which rejects most other fields at once. */
+    private long keptLengths;
+
     private final Projection projection;
     private final RunContext context;
     private final Map<Node, DocumentTest> matchers = new IdentityHashMap<>();
@@ -48,6 +53,9 @@ public final class Projector {
                         .map(Map.Entry::getKey)
                         .toArray(String[]::new)
                 : null;
+        for (int i = 0; keptNames != null && i < keptNames.length; i++) {
+            keptLengths |= 1L << keptNames[i].getBytes(UTF_8).length;
+        }
     }
 
     private RawDocument keep(RawDocument document) {
@@ -71,9 +79,11 @@ public final class Projector {
     }
 
     private boolean isKept(RawCursor field) {
-        for (String name : keptNames) {
-            if (field.nameEquals(name)) {
-                return true;
+        if ((keptLengths >>> field.nameLength() & 1) != 0) {
+            for (String name : keptNames) {
+                if (field.nameEquals(name)) {
+                    return true;
+                }
             }
         }
         return Metadata.isField(field);
