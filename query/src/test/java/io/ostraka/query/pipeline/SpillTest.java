@@ -16,11 +16,14 @@ import io.ostraka.query.run.RunContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What goes to disk comes back as if it had stayed in memory. */
 class SpillTest {
@@ -78,6 +81,26 @@ class SpillTest {
                 "{$sort: {_id: 1}}",
                 "{$project: {first: 1, last: 1, n: 1, set: 1, avg: 1, top: 1, max: {$strLenCP: '$max'}, all: {$size: '$all'},"
                         + " dev: {$round: ['$dev', 6]}}}");
+    }
+
+    /** With a group for each document and the small budget, the partitions spill too. */
+    @ParameterizedTest
+    @CsvSource({"k, 32, 16", "_id, 2, 17"})
+    void manySmallGroupsArePartitioned(String field, int budgetMegabytes, int files) {
+        String[] stages = {
+            "{$set: {key: {$cond: [{$eq: [{$mod: ['$_id', 2]}, 0]}, '$" + field + "', {$toDouble: '$" + field + "'}]},"
+                    + " some: {$cond: [{$eq: [{$mod: ['$_id', 3]}, 0]}, '$$REMOVE', {n: ['$_id']}]}}}",
+            "{$group: {_id: '$key', n: {$sum: 1}, first: {$first: '$some'}, last: {$last: '$some'}, avg: {$avg: '$_id'},"
+                    + " min: {$min: '$some'}}}"
+        };
+        MemorySpill spill = new MemorySpill();
+        List<RawDocument> spilled = run(
+                TestRun.within(new MemoryBudget((long) budgetMegabytes << 20)).with(spill), stages);
+        List<RawDocument> expected = run(TestRun.CONTEXT, stages);
+        assertThat(spilled).hasSameSizeAs(expected);
+        assertThat(Set.copyOf(spilled).equals(Set.copyOf(expected))).isTrue();
+        assertThat(spill.begun()).isGreaterThanOrEqualTo(files);
+        assertThat(spill.open()).isZero();
     }
 
     @Test
