@@ -195,6 +195,10 @@ public final class Engine implements AutoCloseable {
         return resources.values();
     }
 
+    ScanHelpers scanHelpers() {
+        return resources.scanHelpers();
+    }
+
     IdleWalks idle() {
         return idle;
     }

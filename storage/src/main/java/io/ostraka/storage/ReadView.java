@@ -123,6 +123,10 @@ public final class ReadView implements AutoCloseable {
         return engine.values();
     }
 
+    ScanHelpers scanHelpers() {
+        return engine.scanHelpers();
+    }
+
     private synchronized int read(Family family, byte[] key, byte[] buffer) {
         check();
         try {

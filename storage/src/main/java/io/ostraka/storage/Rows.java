@@ -194,6 +194,11 @@ public final class Rows implements AutoCloseable {
                 : view.values().read(this::copyValue);
     }
 
+    /** Returns the current value, or null if it would need a memory reservation. Not for views with an overlay. */
+    byte[] smallValue() {
+        return view.values().readSmall(this::copyValue);
+    }
+
     /** Returns the current value. Faster than {@link #value} for values that are mostly empty, as those of indexes are. */
     public synchronized byte[] shortValue() {
         check();

@@ -17,16 +17,17 @@ public final class StorageResources implements AutoCloseable {
     private final StorageLimits limits;
     private final LRUCache cache;
     private final ValueReader values = new ValueReader();
+    private final ScanHelpers scanHelpers;
     private final WriteBufferManager writeBuffers;
     private final BloomFilter filter;
     private final RecordRing[] rings = new RecordRing[RecordCache.RINGS];
     private final AtomicInteger stores = new AtomicInteger();
 
-    private StorageResources(StorageLimits limits) {
+    private StorageResources(StorageLimits limits, int processors) {
         this.limits = limits;
+        scanHelpers = new ScanHelpers(processors, Runtime.getRuntime().maxMemory());
         // Index and filter blocks can take a megabyte each, so small machines get few, large partitions.
-        int partitionBits = Math.clamp(
-                Integer.SIZE - Integer.numberOfLeadingZeros(Runtime.getRuntime().availableProcessors()), 2, 6);
+        int partitionBits = Math.clamp(Integer.SIZE - Integer.numberOfLeadingZeros(processors), 2, 6);
         cache = new LRUCache(limits.rocksCacheBytes(), partitionBits, false, PROTECTED_SHARE);
         long indexBytes =
                 Math.min(limits.recordCacheBytes() / 24, Runtime.getRuntime().maxMemory() / 32);
@@ -37,8 +38,12 @@ public final class StorageResources implements AutoCloseable {
     }
 
     public static StorageResources open(StorageLimits limits) {
+        return open(limits, Runtime.getRuntime().availableProcessors());
+    }
+
+    static StorageResources open(StorageLimits limits, int processors) {
         NativeLibrary.load();
-        return new StorageResources(limits);
+        return new StorageResources(limits, processors);
     }
 
     public StorageLimits limits() {
@@ -51,6 +56,10 @@ public final class StorageResources implements AutoCloseable {
 
     ValueReader values() {
         return values;
+    }
+
+    ScanHelpers scanHelpers() {
+        return scanHelpers;
     }
 
     LRUCache cache() {
@@ -74,6 +83,7 @@ public final class StorageResources implements AutoCloseable {
     /** Only after the last engine that uses them has closed. */
     @Override
     public void close() {
+        scanHelpers.close();
         Arrays.stream(rings).forEach(RecordRing::close);
         filter.close();
         writeBuffers.close();

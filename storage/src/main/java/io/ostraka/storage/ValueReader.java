@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
 final class ValueReader {
     private static final int POOLED_BUFFERS = 64;
 
-    private final AtomicReferenceArray<byte @Nullable []> buffers = new AtomicReferenceArray<>(POOLED_BUFFERS);
+    /** Keeps the slots of different threads in different cache lines. */
+    private static final int SLOT_SPACING = 16;
+
+    private final AtomicReferenceArray<byte @Nullable []> buffers =
+            new AtomicReferenceArray<>(POOLED_BUFFERS * SLOT_SPACING);
 
     /**
      * Reads a value.
@@ -21,7 +25,16 @@ final class ValueReader {
      * @param source fills a buffer as far as it fits and returns the value's full size, or a negative number if absent
      */
     byte @Nullable [] read(ToIntFunction<byte[]> source) {
-        int slot = (int) (Thread.currentThread().threadId() % POOLED_BUFFERS);
+        return read(source, true);
+    }
+
+    /** Like {@link #read}, but returns null for a value that would need a memory reservation. */
+    byte @Nullable [] readSmall(ToIntFunction<byte[]> source) {
+        return read(source, false);
+    }
+
+    private byte @Nullable [] read(ToIntFunction<byte[]> source, boolean anySize) {
+        int slot = (int) (Thread.currentThread().threadId() % POOLED_BUFFERS) * SLOT_SPACING;
         byte[] buffer = buffers.getAndSet(slot, null);
         if (buffer == null) {
             buffer = new byte[RequestMemory.EXEMPT_BYTES];
@@ -29,7 +42,7 @@ final class ValueReader {
         int size = source.applyAsInt(buffer);
         byte[] value = size >= 0 && size <= buffer.length ? Arrays.copyOf(buffer, size) : null;
         buffers.setRelease(slot, buffer);
-        if (size > buffer.length) {
+        if (anySize && size > buffer.length) {
             RequestMemory.current().reserveDocument(size);
             value = new byte[size];
             Check.that(source.applyAsInt(value) == size, "a snapshot keeps its values");

@@ -132,9 +132,10 @@ public final class CollectionSource implements TailedSource {
     @Override
     public Walk<Stored> recordsAfter(Optional<RecordId> last) {
         RecordScan scan = new RecordScan(
-                view.store(),
-                new RecordStore(collection.ident()),
-                last.map(RecordId::number).orElse(0L));
+                        view.store(),
+                        new RecordStore(collection.ident()),
+                        last.map(RecordId::number).orElse(0L))
+                .withReadAhead();
         return new Walk<>() {
             @Override
             public Stored next() {
