@@ -7,6 +7,8 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.operation.Operation;
+import java.util.ArrayList;
+import java.util.List;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
@@ -30,10 +32,16 @@ public final class BatchReply {
     /** A router holds one batch per shard for each of its cursors. */
     private static final int ROUTED_BYTES = 1 << 20;
 
+    private static final int LARGE_BYTES = 32 << 10;
+
     private final String namespace;
     private final int maxDocuments;
     private final RawBuilder reply = new RawBuilder(OVERHEAD);
     private final BsonDocument beside = new BsonDocument();
+
+    /** The latest large documents. They are copied when the reply's size is known, not each time that it grows. */
+    private final List<RawDocument> deferred = new ArrayList<>();
+
     private int count;
     private int bytes;
     private int maxBytes = MAX_BYTES;
@@ -99,12 +107,29 @@ public final class BatchReply {
                     document.size(), MAX_DOCUMENT_BYTES);
         }
         BsonCheck.depth(document, BsonCheck.MAX_ANSWER_DEPTH);
-        if (count == 0) {
-            reply.expect(document.size() + OVERHEAD + namespace.length());
+        // A slice of a much larger array would keep that array alive.
+        if (document.size() >= Math.max(LARGE_BYTES, document.array().length / 8)) {
+            deferred.add(document);
+        } else {
+            copyDeferred();
+            if (count == 0) {
+                reply.expect(document.size() + OVERHEAD + namespace.length());
+            }
+            reply.put(Integer.toString(count), document);
         }
-        reply.put(Integer.toString(count++), document);
+        count++;
         bytes += document.size() + ELEMENT_BYTES;
         return true;
+    }
+
+    private void copyDeferred() {
+        if (!deferred.isEmpty()) {
+            int index = count - deferred.size();
+            for (RawDocument document : deferred) {
+                reply.put(Integer.toString(index++), document);
+            }
+            deferred.clear();
+        }
     }
 
     public int count() {
@@ -123,6 +148,14 @@ public final class BatchReply {
 
     /** Builds the reply. The cursor ID is 0 after the last batch. */
     public RawDocument finish(long cursorId) {
+        if (!deferred.isEmpty()) {
+            reply.expect(deferred.stream()
+                            .mapToInt(each -> each.size() + ELEMENT_BYTES)
+                            .sum()
+                    + OVERHEAD
+                    + namespace.length());
+            copyDeferred();
+        }
         reply.close();
         reply.put("id", cursorId).put("ns", namespace);
         beside.forEach(reply::put);

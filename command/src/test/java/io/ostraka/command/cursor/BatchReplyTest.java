@@ -6,8 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import java.util.List;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
 import org.junit.jupiter.api.Test;
 
 class BatchReplyTest {
@@ -34,5 +39,21 @@ class BatchReplyTest {
             added = reply.add(small);
         }
         assertThat(reply.finish(1).size()).isBetween(BatchReply.MAX_BYTES / 2, BatchReply.MAX_DOCUMENT_BYTES);
+    }
+
+    @Test
+    void largeAndSmallDocumentsKeepTheirOrder() {
+        List<RawDocument> documents = Stream.of(40_000, 50_000, 1, 60_000, 2, 3, 70_000, 80_000)
+                .map(BatchReplyTest::ofBytes)
+                .toList();
+        BatchReply reply = BatchReply.next("db.c", 10);
+        documents.forEach(document -> assertThat(reply.add(document)).isTrue());
+        BsonDocument cursor = new BsonDocument(
+                        "nextBatch",
+                        new BsonArray(
+                                documents.stream().map(RawDocument::toBson).toList()))
+                .append("id", new BsonInt64(7))
+                .append("ns", new BsonString("db.c"));
+        assertThat(reply.finish(7)).isEqualTo(RawDocument.of(new BsonDocument("cursor", cursor)));
     }
 }

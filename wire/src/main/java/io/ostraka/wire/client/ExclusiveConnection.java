@@ -30,6 +30,8 @@ import org.bson.BsonBinary;
  * <p>Nobody looks at it while it is idle. That the other process has gone is known from the shared connection beside it.
  */
 final class ExclusiveConnection {
+    private static final int UNCOPIED_DOCUMENT_BYTES = 64 << 10;
+
     /** How often who waits looks whether his operation still lives. */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -116,10 +118,28 @@ final class ExclusiveConnection {
     void send(RawDocument body, Map<String, List<RawDocument>> sequences) {
         try {
             waits = true;
-            link.send(FrameEncoder.encode(new Message(++ids, 0, 0, body, sequences)));
+            Message message = new Message(++ids, 0, 0, body, sequences);
+            if (hasLargeDocuments(sequences)) {
+                link.send(FrameEncoder.encodeInParts(message));
+            } else {
+                link.send(FrameEncoder.encode(message));
+            }
         } catch (IOException failed) {
             throw broken(failed);
         }
+    }
+
+    /** Whether a write call for each document costs less than copying them into one frame. */
+    private static boolean hasLargeDocuments(Map<String, List<RawDocument>> sequences) {
+        long bytes = 0;
+        long count = 0;
+        for (List<RawDocument> sequence : sequences.values()) {
+            for (RawDocument document : sequence) {
+                bytes += document.size();
+                count++;
+            }
+        }
+        return bytes > count * UNCOPIED_DOCUMENT_BYTES;
     }
 
     /** Returns whether the reply starts to arrive within a timeout. */

@@ -2,8 +2,10 @@ package io.ostraka.wire.message;
 
 import io.ostraka.core.bson.Bytes;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.check.Check;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -75,6 +77,29 @@ public final class FrameEncoder {
                 ByteBuffer.wrap(head),
                 ByteBuffer.wrap(said.array(), said.offset() + 4, said.size() - 5),
                 ByteBuffer.wrap(added.array(), added.offset() + 4, added.size() - 4));
+    }
+
+    /** Returns a message without a checksum in parts that share the arrays of its sequences' documents. */
+    public static List<ByteBuffer> encodeInParts(Message message) {
+        Check.that(!message.has(Message.CHECKSUM_PRESENT), "a checksum needs the whole frame");
+        byte[] head = encode(
+                new Message(message.requestId(), message.responseTo(), message.flags(), message.body(), Map.of()));
+        List<ByteBuffer> parts = new ArrayList<>(List.of(ByteBuffer.wrap(head)));
+        long size = head.length;
+        for (Map.Entry<String, List<RawDocument>> sequence : message.sequences().entrySet()) {
+            byte[] name = sequence.getKey().getBytes(StandardCharsets.UTF_8);
+            byte[] start = new byte[1 + 4 + name.length + 1];
+            start[0] = 1;
+            Bytes.putInt(start, 1, Math.toIntExact(sequenceSize(sequence)));
+            System.arraycopy(name, 0, start, 1 + 4, name.length);
+            parts.add(ByteBuffer.wrap(start));
+            for (RawDocument document : sequence.getValue()) {
+                parts.add(ByteBuffer.wrap(document.array(), document.offset(), document.size()));
+            }
+            size += 1 + sequenceSize(sequence);
+        }
+        Bytes.putInt(head, 0, Math.toIntExact(size));
+        return parts;
     }
 
     private static long sequenceSize(Map.Entry<String, List<RawDocument>> sequence) {
