@@ -28,10 +28,23 @@ public final class UnionStream implements DocumentStream {
             if (own != null) {
                 return own;
             }
+        }
+        return other().next();
+    }
+
+    /** Lets both sides count documents without fetching them. */
+    @Override
+    public long skip(long count) {
+        long skipped = other == null ? input.skip(count) : 0;
+        return skipped == count ? count : skipped + other().skip(count - skipped);
+    }
+
+    private DocumentStream other() {
+        if (other == null) {
             other = context.foreign()
                     .read(stage.from(), stage.pipeline(), stage.outer().toLet());
         }
-        return other.next();
+        return other;
     }
 
     @Override
