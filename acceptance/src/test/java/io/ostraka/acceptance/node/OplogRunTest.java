@@ -44,7 +44,9 @@ class OplogRunTest {
     void aReaderStartsAtAnyEntryAndReadsInBothDirections() {
         try (OneNode node = new OneNode(folder);
                 MongoClient client = node.client()) {
+            node.member().runMaintenance(); // Enables references to large records.
             write(client.getDatabase("d").getCollection("things"));
+            client.getDatabase("d").getCollection("large").insertOne(new Document("padding", "x".repeat(100_000)));
             Document validation =
                     client.getDatabase("local").runCommand(Document.parse("{validate: 'oplog.rs', full: true}"));
             assertThat(validation).containsEntry("valid", true);
@@ -81,7 +83,7 @@ class OplogRunTest {
                 }
                 assertThat(all.stream()
                                 .filter(row -> row.header().kind() == OplogRow.Kind.INSERT
-                                        && row.header().namespace().database().equals("d"))
+                                        && row.header().namespace().toString().equals("d.things"))
                                 .map(row -> row.header()
                                         .documentKey()
                                         .orElseThrow()

@@ -8,6 +8,7 @@ import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
+import io.ostraka.storage.Stamp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,6 @@ import java.util.zip.ZipInputStream;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.bson.types.MaxKey;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,24 +74,32 @@ class StoredDataTest {
         }
     }
 
-    /** Commit 47dd7d08 wrote the fixture and was killed: {@code old.events} has an index on n and the IDs 0 to 39. */
-    @Test
-    void format2OpensWholeAndItsOplogContinuesInFormat3() throws IOException {
-        unzip("format2-members1.zip");
+    /**
+     * Commits 47dd7d08 and 6275765f wrote the fixtures and were killed: {@code old.events} has an index on n and the IDs
+     * 0 to 39.
+     */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void laterFormatsOpenWholeAndTheirOplogContinues(int format) throws IOException {
+        unzip("format" + format + "-members1.zip");
         ClusterSettings settings = ClusterSettings.DEFAULT.withShards(2).withFolder(directory);
-        for (int format = 2; format <= 3; format++) {
+        for (int run = 1; run <= 2; run++) {
             try (EmbeddedCluster cluster = EmbeddedCluster.start(settings);
                     MongoClient client = MongoClients.create(cluster.connectionString())) {
-                if (format == 3) {
+                if (run == 2) {
                     new Admin(client).run("{setFeatureCompatibilityVersion: '8.0', confirm: true}");
                 }
                 client.getDatabase("old")
                         .getCollection("events")
-                        .insertMany(IntStream.range(40 * (format - 1), 40 * format)
-                                .mapToObj(i -> new Document("_id", i).append("n", i))
+                        .insertMany(IntStream.range(40 * run, 40 * (run + 1))
+                                .mapToObj(i -> new Document("_id", i)
+                                        .append("n", i)
+                                        .append("padding", "x".repeat(i % 10 == 0 ? 100_000 : 10)))
                                 .toList());
             }
-            assertThat(directory.resolve("shard0/ostraka.stamp")).content().contains("format=" + format);
+            assertThat(directory.resolve("shard0/ostraka.stamp"))
+                    .content()
+                    .contains("format=" + (run == 1 ? format : Stamp.FORMAT));
         }
         try (EmbeddedCluster cluster = EmbeddedCluster.start(settings);
                 MongoClient client = MongoClients.create(cluster.connectionString())) {

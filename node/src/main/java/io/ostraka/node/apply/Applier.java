@@ -44,6 +44,8 @@ public final class Applier implements ReplicatedState {
     private final Map<Integer, Totals> totals = new HashMap<>();
     private final Progress progress;
     private RedoLog redo;
+    private ReferencedRecords referenced;
+    private volatile boolean refersToRecords;
     private final SnapshotHistory history =
             new SnapshotHistory(Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 64));
     private volatile AppliedState current;
@@ -67,6 +69,7 @@ public final class Applier implements ReplicatedState {
         this.current = current;
         this.next = current;
         redo = RedoLog.load(engine);
+        referenced = new ReferencedRecords(engine, this::writeAhead);
         progress = new Progress(current.time());
         history.add(engine.read(), current);
         clock.applied(new BsonTimestamp(current.time()));
@@ -158,6 +161,7 @@ public final class Applier implements ReplicatedState {
             for (LogEntry entry : entries) {
                 state = apply(touched, state, entry, reading, visibleAt);
             }
+            referenced.finish(batch, state.catalog());
             touched.write(state);
             redo.append(batch, current.time(), state.time(), entries);
             // Any message that depends on this batch must carry its time, or a restore could keep an effect without its
@@ -189,6 +193,7 @@ public final class Applier implements ReplicatedState {
         boolean follows = rowCounters.isFollowing();
         OplogAppender oplog = new OplogAppender(touched.batch, entry.position().term(), time);
         int collection = -1;
+        Change.PutRecord lastWrite = null;
         for (Change change : proposal.changes()) {
             if (change instanceof Change.DocumentRow row) {
                 if (follows) {
@@ -196,7 +201,14 @@ public final class Applier implements ReplicatedState {
                 } else {
                     keySampler.written(catalog, collection, row.shared(), row.key());
                 }
-                oplog.add(row, document(proposal, row.after()));
+                if (refersToRecords
+                        && row.after() >= 0
+                        && OplogAppender.isWorthReferring(row, lastWrite)
+                        && proposal.changes().get(row.after()).equals(lastWrite)) {
+                    oplog.addReference(row, lastWrite, referenced);
+                } else {
+                    oplog.add(row, document(proposal, row.after()));
+                }
             } else if (change instanceof Change.Row row) {
                 if (follows) {
                     rowCounters.count(row.header());
@@ -212,14 +224,19 @@ public final class Applier implements ReplicatedState {
             } else if (change instanceof Change.PutStamped put) {
                 byte[] bytes = put.at(visibleAt);
                 touched.prepared.onStamped(catalog, put, RawDocument.of(bytes));
+                referenced.beforeWrite(touched.batch, put.collection(), put.id());
                 new RecordStore(put.collection()).put(touched.batch, put.id(), bytes);
                 touched.plain(
                         new Change.Count(put.collection(), DocumentSum.of(RawDocument.of(bytes)), DocumentSum.NONE));
             } else {
                 if (change instanceof Change.PutRecord record) {
                     touched.prepared.onPut(catalog, record);
+                    referenced.beforeWrite(touched.batch, record.collection(), record.id());
+                    lastWrite = record;
                     collection = record.collection();
                 } else if (change instanceof Change.DeleteRecord record) {
+                    referenced.beforeWrite(touched.batch, record.collection(), record.id());
+                    lastWrite = null;
                     collection = record.collection();
                 }
                 touched.plain(change);
@@ -237,6 +254,16 @@ public final class Applier implements ReplicatedState {
         return position < 0
                 ? Optional.empty()
                 : Optional.of(((Change.PutRecord) proposal.changes().get(position)).document());
+    }
+
+    /** Writes a batch that changes how data is stored, but not what readers see. */
+    private void writeAhead(Batch batch) {
+        var _ = engine.write(batch);
+    }
+
+    /** Lets oplog entries refer to large inserted records. The directory must be stamped with data format 4. */
+    public void enableOplogReferences() {
+        refersToRecords = true;
     }
 
     /** Deletes the redo log and ignores leases until the store is reopened. For a store that is being restored. */
@@ -296,6 +323,7 @@ public final class Applier implements ReplicatedState {
                 .orElseThrow(() -> new IllegalStateException("the state received from the primary holds no position"));
         totals.clear();
         redo = RedoLog.load(engine);
+        referenced = new ReferencedRecords(engine, this::writeAhead);
         history.add(engine.read(), restored);
         next = restored;
         current = restored;
@@ -333,6 +361,7 @@ public final class Applier implements ReplicatedState {
                             count.collection(), stored(count.collection()).plus(count), (had, _) -> had.plus(count));
                 case Change.TruncateOplog(var time) -> {
                     batch.deleteRange(Family.OPLOG, oplogKey(0, 0), oplogKey(time, 0));
+                    referenced.truncate(time);
                     batch.put(
                             Family.META,
                             MetaRows.oplogFromKey(),
@@ -350,7 +379,7 @@ public final class Applier implements ReplicatedState {
                 case CatalogChange.Drop(var ident) -> {
                     // A range delete is hidden from snapshots taken before it: open Views keep what they saw.
                     before.byIdent(ident).ifPresent(entry -> {
-                        new RecordStore(ident).deleteAll(batch);
+                        referenced.drop(batch, ident);
                         entry.indexes().stream().map(IndexEntry::ident).forEach(this::dropIndex);
                     });
                     entries.add(ident);

@@ -1,7 +1,11 @@
 package io.ostraka.node.apply;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.node.change.Change;
+import io.ostraka.node.change.OplogReference;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.OplogRun;
 import io.ostraka.storage.Batch;
@@ -13,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /** Writes the oplog entries of one proposal to a batch, in order. Single-use. */
 @NullMarked
 final class OplogAppender {
+
+    /** An inserted document of this size is stored once, in its record. */
+    private static final int MIN_REFERENCED_BYTES = 32 << 10;
 
     private final Batch batch;
     private final long term;
@@ -42,7 +49,28 @@ final class OplogAppender {
         entries++;
     }
 
-    /** Returns the bytes written. */
+    /** Whether the entry of a write that put {@code record} should refer to it instead of repeating its document. */
+    static boolean isWorthReferring(Change.DocumentRow row, Change.@Nullable PutRecord record) {
+        return record != null
+                && record.document().size() >= MIN_REFERENCED_BYTES
+                && record.id().toByteArray().length == RecordId.NUMBER_SIZE
+                && row.update().isEmpty()
+                && row.before().isEmpty()
+                && OplogRow.Kind.INSERT
+                        .letter()
+                        .equals(requireNonNull(row.shared().find("op")).string());
+    }
+
+    void addReference(Change.DocumentRow row, Change.PutRecord record, ReferencedRecords referenced) {
+        endRun();
+        byte[] key = Applier.oplogKey(time, entries++);
+        byte[] reference = OplogReference.encode(term, row, record);
+        batch.put(Family.OPLOG, key, reference);
+        referenced.add(key, reference, record);
+        bytes += OplogReference.expandedSize(reference);
+    }
+
+    /** Returns the size of the entries. */
     long finish() {
         endRun();
         return bytes;

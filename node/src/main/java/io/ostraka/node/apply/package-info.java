@@ -19,6 +19,7 @@
  * <tr><td>{@code p}</td><td>version (1), incarnation (16), term (8), index (8), cluster time (8), highest ident (4)</td></tr>
  * <tr><td>{@code c} + ident (4)</td><td>the collection's entry, see {@code node.catalog}</td></tr>
  * <tr><td>{@code n} + ident (4)</td><td>version (1), documents (8), unowned (8), bytes (8), bytes of unowned (8)</td></tr>
+ * <tr><td>{@code s} + ident (4) + record number (8)</td><td>the key of the oplog entry that refers to the record; data format 4</td></tr>
  * </table>
  */
 package io.ostraka.node.apply;

@@ -44,5 +44,8 @@
  * <p>A run of document rows in the store, under the key of its last row: version 3, the term, the shared header, then for
  * each row its record id bytes, stmtId as zigzag and document key, and the update, the document after and the document
  * before, each as 0, or 1 and the document.
+ *
+ * <p>A reference in the store: version 4, then big-endian the collection's ident (4), the record's number (8) and the
+ * document's size (4), then a run of one insert up to its document.
  */
 package io.ostraka.node.change;

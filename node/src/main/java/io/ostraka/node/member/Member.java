@@ -14,6 +14,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.Applier;
 import io.ostraka.node.apply.RowCounters;
 import io.ostraka.node.backup.BackupCheckpoints;
+import io.ostraka.node.change.OplogReference;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.collection.TemporaryCollectionCleaner;
 import io.ostraka.node.crud.Editor;
@@ -254,7 +255,16 @@ public final class Member implements AutoCloseable {
     /** Enables the newest data format for the replica set. */
     public void upgradeFormat(Operation operation) {
         set.format().upgrade(operation);
-        folder.raiseFormat(formatVersion());
+        stampFormat();
+    }
+
+    /** Older releases must refuse the directory before it holds anything that they cannot read. */
+    private void stampFormat() {
+        int format = formatVersion();
+        folder.raiseFormat(format);
+        if (format >= OplogReference.FORMAT) {
+            applier.enableOplogReferences();
+        }
     }
 
     /** Returns the error after which this member must be stopped. */
@@ -270,7 +280,7 @@ public final class Member implements AutoCloseable {
         backups.expire();
         engine.tuneCompaction();
         int unused = engine.releaseIdleIterators();
-        folder.raiseFormat(formatVersion());
+        stampFormat();
     }
 
     /** How full the disk of its data is. */

@@ -1,10 +1,12 @@
 package io.ostraka.node.view;
 
 import io.ostraka.node.apply.Applier;
+import io.ostraka.node.change.OplogReference;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.OplogRun;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
+import io.ostraka.storage.ReadView;
 import io.ostraka.storage.Rows;
 import java.util.Collections;
 import java.util.Iterator;
@@ -13,6 +15,7 @@ import java.util.Optional;
 
 /** The oplog of one View, in order or from the last row to the first. One thread. */
 public final class OplogReader implements AutoCloseable {
+    private final ReadView store;
     private final Rows rows;
     private final boolean backwards;
     private final byte[] from;
@@ -31,7 +34,8 @@ public final class OplogReader implements AutoCloseable {
     }
 
     private OplogReader(View view, byte[] from, boolean backwards) {
-        rows = view.store().rows(Family.OPLOG, new byte[] {0}, new byte[] {
+        store = view.store();
+        rows = store.rows(Family.OPLOG, new byte[] {0}, new byte[] {
             (byte) 0xFF, (byte) 0xFF, (byte) 0xFF, (byte) 0xFF, (byte) 0xFF
         });
         this.from = from;
@@ -54,6 +58,10 @@ public final class OplogReader implements AutoCloseable {
             }
             byte[] key = rows.key();
             byte[] value = rows.value();
+            if (OplogReference.isOne(value)) {
+                // A transaction's uncommitted writes must not replace the inserted document.
+                value = OplogReference.expand(value, store.stored(Family.RECORDS, OplogReference.recordKey(value)));
+            }
             bytes = value.length;
             long time = Keys.getLong(key, 0);
             List<OplogRow> run = OplogRun.decode(time, Keys.getInt(key, Long.BYTES), value);
