@@ -3,6 +3,8 @@ package io.ostraka.query.plan;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.query.sort.SortPattern;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
@@ -60,11 +62,16 @@ public record QueryShape(String text) {
             }
             text.append('}');
         } else if (value instanceof BsonArray array) {
-            text.append('[');
+            List<String> elements = new ArrayList<>(array.size());
             for (BsonValue element : array) {
-                append(text, element, withValues);
+                StringBuilder own = new StringBuilder(32);
+                append(own, element, withValues);
+                elements.add(own.toString());
             }
-            text.append(']');
+            if (!withValues) {
+                elements.sort(null); // The order of conditions does not matter.
+            }
+            text.append('[').append(String.join("", elements)).append(']');
         } else {
             text.append(withValues ? value : "?");
         }
