@@ -178,6 +178,11 @@ class ZonesAndDrainingTest {
             drain.getCollection("hashed").insertOne(new Document("x", i));
             drain.getCollection("plain").insertOne(new Document("mail", "m" + i).append("n", 0));
         }
+        String address = client.getDatabase("config")
+                .getCollection("shards")
+                .find(Filters.eq("_id", "shard3"))
+                .first()
+                .getString("host");
         AtomicBoolean stop = new AtomicBoolean();
         AtomicInteger increments = new AtomicInteger();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -210,6 +215,8 @@ class ZonesAndDrainingTest {
             }
             writing.join();
         }
+        // The removed shard sends this report whenever it elects a primary.
+        admin(new Document("addShard", address).append("name", "shard3").append("existingOnly", true));
         assertThat(client.getDatabase("config").getCollection("shards").countDocuments())
                 .isEqualTo(3);
         assertThat(drain.getCollection("hashed").countDocuments()).isEqualTo(300);

@@ -8,6 +8,7 @@ import io.ostraka.core.time.Clock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.slf4j.Logger;
@@ -61,7 +62,8 @@ public final class AddressNews implements Runnable {
 
     private boolean tell(ShardIdentity mine, String now) {
         BsonDocument command = new BsonDocument("addShard", new BsonString(now))
-                .append("name", new BsonString(mine.shard().name()));
+                .append("name", new BsonString(mine.shard().name()))
+                .append("existingOnly", BsonBoolean.TRUE);
         try {
             BsonDocument unused = config.call(command, Deadline.in(clock, TELLS_MILLIS));
             return true;

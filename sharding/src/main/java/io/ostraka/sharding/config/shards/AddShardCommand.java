@@ -41,12 +41,13 @@ import org.bson.types.ObjectId;
  * Members that were not named are found by asking one that was. The set must have been started as a shard
  * ({@code --shardsvr}) and belong to no other cluster; its databases come along, unless another shard has one of the
  * same name. Asking again changes nothing but the addresses, which follow the set.
+ * Shards report their own addresses with {@code existingOnly: true}, so that a removed shard does not rejoin.
  */
 public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Request> {
     /** What changes of the list of shards hold; no database has such a name. */
     private static final String SHARDS = "$shards";
 
-    record Request(String set, List<String> hosts, Optional<String> name) {}
+    record Request(String set, List<String> hosts, Optional<String> name, boolean existingOnly) {}
 
     private final ConfigServices services;
     private final Supplier<ObjectId> clusterId;
@@ -73,7 +74,11 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
                         "Invalid shard address '%s'; expected set/host:port,host:port", target);
             }
         }
-        return new Request(slash < 0 ? "" : target.substring(0, slash), hosts, fields.string("name"));
+        return new Request(
+                slash < 0 ? "" : target.substring(0, slash),
+                hosts,
+                fields.string("name"),
+                fields.bool("existingOnly", false));
     }
 
     @Override
@@ -117,13 +122,13 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
                     "The shard name 'config' is reserved. To use the config servers as a shard, run "
                             + "transitionFromDedicatedConfigServer.");
         }
-        add(new Joining(id, set, hosts, primary(hello, hosts)), operation);
+        add(new Joining(id, set, hosts, primary(hello, hosts)), request.existingOnly, operation);
         return RawDocument.of(new BsonDocument("shardAdded", new BsonString(id.name())));
     }
 
     /** Whether who answers there is of a set: members that have moved are known by their old addresses for a moment. */
     private boolean isOf(String set, String host, Operation operation) {
-        BsonDocument hello = hello(new Request(set, List.of(host), Optional.empty()), operation);
+        BsonDocument hello = hello(new Request(set, List.of(host), Optional.empty(), false), operation);
         return hello.getString("setName", new BsonString("")).getValue().equals(set);
     }
 
@@ -137,8 +142,8 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
         String set = connection.substring(0, connection.indexOf('/'));
         List<String> hosts =
                 Arrays.asList(connection.substring(connection.indexOf('/') + 1).split(","));
-        BsonDocument hello = hello(new Request(set, hosts, Optional.empty()), operation);
-        add(new Joining(ShardId.CONFIG, set, hosts, primary(hello, hosts)), operation);
+        BsonDocument hello = hello(new Request(set, hosts, Optional.empty(), false), operation);
+        add(new Joining(ShardId.CONFIG, set, hosts, primary(hello, hosts)), false, operation);
     }
 
     private BsonDocument hello(Request request, Operation operation) {
@@ -159,7 +164,7 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
     private record Joining(ShardId id, String set, List<String> hosts, String primary) {}
 
     /** One at a time: two sets with a database of the same name must not both come in. */
-    private void add(Joining joining, Operation operation) {
+    private void add(Joining joining, boolean existingOnly, Operation operation) {
         Void unused = services.driver().whileStill(SHARDS, operation.deadline(), () -> {
             for (ShardRow other : services.catalog().shards()) {
                 if (other.id().equals(joining.id) && !other.set().equals(joining.set)) {
@@ -177,7 +182,7 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
             if (existing.isPresent()) {
                 joined(joining, false, operation);
                 follow(existing.get(), joining.hosts);
-            } else {
+            } else if (!existingOnly) {
                 List<String> databases = joined(joining, true, operation);
                 services.catalog().lockedDatabases(databases, () -> take(joining, databases, operation));
             }
