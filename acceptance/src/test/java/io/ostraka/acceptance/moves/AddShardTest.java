@@ -12,6 +12,10 @@ import io.ostraka.acceptance.support.ClusterByHand;
 import io.ostraka.server.process.MemberProcess;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -74,6 +78,23 @@ class AddShardTest {
         assertThat(client.getDatabase("brought").getCollection("things").countDocuments())
                 .isEqualTo(1);
         admin.run(new Document("addShard", "trio/" + hosts.getFirst()).append("name", "third"));
+    }
+
+    @Test
+    void concurrentZoneChangesAreAllKept() {
+        List<String> zones = IntStream.range(0, 12).mapToObj(i -> "zone" + i).toList();
+        try (ExecutorService threads = Executors.newFixedThreadPool(zones.size())) {
+            zones.stream()
+                    .map(zone -> CompletableFuture.supplyAsync(
+                            () -> admin.run(new Document("addShardToZone", "shard0").append("zone", zone)), threads))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+        assertThat(admin.config("shards")
+                        .find(Filters.eq("_id", "shard0"))
+                        .first()
+                        .getList("tags", String.class))
+                .containsExactlyInAnyOrderElementsOf(zones);
     }
 
     @Test

@@ -44,9 +44,6 @@ import org.bson.types.ObjectId;
  * Shards report their own addresses with {@code existingOnly: true}, so that a removed shard does not rejoin.
  */
 public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Request> {
-    /** What changes of the list of shards hold; no database has such a name. */
-    private static final String SHARDS = "$shards";
-
     record Request(String set, List<String> hosts, Optional<String> name, boolean existingOnly) {}
 
     private final ConfigServices services;
@@ -165,7 +162,7 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
 
     /** One at a time: two sets with a database of the same name must not both come in. */
     private void add(Joining joining, boolean existingOnly, Operation operation) {
-        Void unused = services.driver().whileStill(SHARDS, operation.deadline(), () -> {
+        Void unused = services.withShardsLocked(operation, () -> {
             for (ShardRow other : services.catalog().shards()) {
                 if (other.id().equals(joining.id) && !other.set().equals(joining.set)) {
                     throw ILLEGAL_OPERATION.because(

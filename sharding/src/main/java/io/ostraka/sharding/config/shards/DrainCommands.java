@@ -61,10 +61,10 @@ public final class DrainCommands {
                         .forwarded()
                         .withParser(_ -> 1)
                         .handle(this::becomeShard),
-                step(ShardingSpecs.START_SHARD_DRAINING, (id, _) -> {
-                    boolean unused = draining.start(id);
+                step(ShardingSpecs.START_SHARD_DRAINING, (id, operation) -> {
+                    boolean unused = draining.start(id, operation);
                 }),
-                step(ShardingSpecs.STOP_SHARD_DRAINING, (id, _) -> draining.stop(id)),
+                step(ShardingSpecs.STOP_SHARD_DRAINING, draining::stop),
                 step(ShardingSpecs.COMMIT_SHARD_REMOVAL, this::commit),
                 ShardingSpecs.SHARD_DRAINING_STATUS
                         .forwarded()
@@ -93,7 +93,7 @@ public final class DrainCommands {
         boolean isShard = services.catalog().shards().stream()
                 .anyMatch(shard -> shard.id().equals(ShardId.CONFIG));
         if (isShard) {
-            draining.stop(ShardId.CONFIG);
+            draining.stop(ShardId.CONFIG, operation);
         } else {
             adding.addConfig(operation);
             transitions.joined();
@@ -102,7 +102,7 @@ public final class DrainCommands {
     }
 
     private BsonDocument remove(ShardId id, Operation operation) {
-        if (draining.start(id)) {
+        if (draining.start(id, operation)) {
             if (id.equals(ShardId.CONFIG)) {
                 transitions.leaves();
             }
@@ -110,9 +110,8 @@ public final class DrainCommands {
                     .append("note", new BsonString("run the command again to check progress" + draining.obstacle(id)))
                     .append("dbsToMove", ShardDrainer.names(draining.databases(id)));
         }
-        ShardDrainer.Left left = draining.left(id, operation);
+        ShardDrainer.Left left = draining.complete(id, operation);
         if (left.isNothing()) {
-            draining.complete(id, operation);
             if (id.equals(ShardId.CONFIG)) {
                 transitions.left();
             }
@@ -132,16 +131,12 @@ public final class DrainCommands {
     }
 
     private void commit(ShardId id, Operation operation) {
-        if (!services.catalog().shard(id).draining()) {
-            throw ILLEGAL_OPERATION.because("Shard '%s' is not draining; run startShardDraining first", id);
-        }
-        ShardDrainer.Left left = draining.left(id, operation);
+        ShardDrainer.Left left = draining.complete(id, operation);
         if (!left.isNothing()) {
             throw ILLEGAL_OPERATION.because(
                     "Shard '%s' still has %s. Wait until shardDrainingStatus reports that draining is complete.",
                     id, left.remaining().toJson());
         }
-        draining.complete(id, operation);
     }
 
     /** Of one shard, or of all that are draining: {@code {shards: {name: status …}}}. */

@@ -50,7 +50,11 @@ public final class ShardDrainer {
      * @return whether it begins
      * @throws CommandException 70; 20 for the last shard there is; 163 for the last one of a zone with ranges
      */
-    public boolean start(ShardId id) {
+    public boolean start(ShardId id, Operation operation) {
+        return services.withShardsLocked(operation, () -> markDraining(id));
+    }
+
+    private boolean markDraining(ShardId id) {
         ShardRow shard = services.catalog().shard(id);
         if (shard.draining()) {
             return false;
@@ -79,11 +83,14 @@ public final class ShardDrainer {
     }
 
     /** The shard stays, with what it has by now. @throws CommandException 70 */
-    void stop(ShardId id) {
-        ShardRow shard = services.catalog().shard(id);
-        if (shard.draining()) {
-            change(shard.draining(false), "removeShard.stop");
-        }
+    void stop(ShardId id, Operation operation) {
+        var _ = services.withShardsLocked(operation, () -> {
+            ShardRow shard = services.catalog().shard(id);
+            if (shard.draining()) {
+                change(shard.draining(false), "removeShard.stop");
+            }
+            return shard;
+        });
     }
 
     private void change(ShardRow shard, String what) {
@@ -204,12 +211,34 @@ public final class ShardDrainer {
                 .orElse("");
     }
 
-    /** Takes out a shard on which nothing is left; collections that it has of old, without documents, go. */
-    void complete(ShardId id, Operation operation) {
-        BsonDocument unused = services.shards().call(id, new DropLeftRequest().toBson(), operation.deadline());
-        services.store()
-                .commit(List.of(
-                        new CatalogStore.Change.Delete(ClusterCatalog.SHARDS, new BsonString(id.name())),
-                        services.changelog().change("removeShard", "", named(id))));
+    /**
+     * Removes a shard if it is drained, with its empty collections.
+     *
+     * @return what prevents the removal, or nothing
+     */
+    Left complete(ShardId id, Operation operation) {
+        checkDraining(id);
+        // The first check runs without the lock, which an unreachable shard needs to report a new address.
+        Left left = left(id, operation);
+        return left.isNothing() ? services.withShardsLocked(operation, () -> removeIfDrained(id, operation)) : left;
+    }
+
+    private Left removeIfDrained(ShardId id, Operation operation) {
+        checkDraining(id);
+        Left left = left(id, operation);
+        if (left.isNothing()) {
+            var _ = services.shards().call(id, new DropLeftRequest().toBson(), operation.deadline());
+            services.store()
+                    .commit(List.of(
+                            new CatalogStore.Change.Delete(ClusterCatalog.SHARDS, new BsonString(id.name())),
+                            services.changelog().change("removeShard", "", named(id))));
+        }
+        return left;
+    }
+
+    private void checkDraining(ShardId id) {
+        if (!services.catalog().shard(id).draining()) {
+            throw ILLEGAL_OPERATION.because("Shard '%s' is not draining; run startShardDraining first", id);
+        }
     }
 }

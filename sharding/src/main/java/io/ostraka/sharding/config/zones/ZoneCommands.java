@@ -13,7 +13,6 @@ import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
@@ -68,15 +67,15 @@ public final class ZoneCommands {
                 ShardingSpecs.ADD_SHARD_TO_ZONE
                         .forwarded()
                         .withParser(ZoneCommands::shardRequest)
-                        .handle(this::add),
+                        .handle((request, operation) -> services.withShardsLocked(operation, () -> add(request))),
                 ShardingSpecs.REMOVE_SHARD_FROM_ZONE
                         .forwarded()
                         .withParser(ZoneCommands::shardRequest)
-                        .handle(this::remove),
+                        .handle((request, operation) -> services.withShardsLocked(operation, () -> remove(request))),
                 ShardingSpecs.UPDATE_ZONE_KEY_RANGE
                         .forwarded()
                         .withParser(ZoneCommands::rangeRequest)
-                        .handle(this::update));
+                        .handle((request, operation) -> services.withShardsLocked(operation, () -> update(request))));
     }
 
     private static ShardRequest shardRequest(Fields fields) {
@@ -95,7 +94,7 @@ public final class ZoneCommands {
                 fields.string("zone"));
     }
 
-    private BsonDocument add(ShardRequest request, Operation operation) {
+    private BsonDocument add(ShardRequest request) {
         ShardRow shard = services.catalog().shard(request.shard);
         BsonArray tags = shard.document().getArray("tags", new BsonArray()).clone();
         BsonString zone = new BsonString(request.zone);
@@ -107,7 +106,7 @@ public final class ZoneCommands {
         return new BsonDocument();
     }
 
-    private BsonDocument remove(ShardRequest request, Operation operation) {
+    private BsonDocument remove(ShardRequest request) {
         ShardRow shard = services.catalog().shard(request.shard);
         BsonArray tags = shard.document().getArray("tags", new BsonArray()).clone();
         BsonString zone = new BsonString(request.zone);
@@ -189,7 +188,7 @@ public final class ZoneCommands {
         checkOverlap(bounds, others);
     }
 
-    private BsonDocument update(RangeRequest request, Operation operation) {
+    private BsonDocument update(RangeRequest request) {
         Bounds bounds = bounds(request);
         List<BsonDocument> others = new ArrayList<>(zones.rows(request.namespace));
         Optional<BsonDocument> same = others.stream().filter(bounds::areOf).findFirst();
