@@ -6,6 +6,7 @@
   <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>ostraka-node</artifactId>
   <properties>
+    <jar.classes>${project.build.directory}/desugared</jar.classes>
     <forkCount>${test.forks}</forkCount>
   </properties>
   <dependencies>
@@ -16,4 +17,9 @@
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-replication</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId></plugin>
+    </plugins>
+  </build>
 </project>

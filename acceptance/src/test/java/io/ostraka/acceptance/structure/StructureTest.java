@@ -6,9 +6,9 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.ostraka.command.dispatch.CommandRequirements;
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -34,11 +34,16 @@ class StructureTest {
         "lab"
     };
 
+    private static final String CHECKED =
+            "core query wire command security storage replication node sharding router lab-core console server lab backup junit";
+
     @TestFactory
     Stream<DynamicTest> rules() {
+        // The jars hold desugared classes, in which ArchUnit cannot tell whose code a lambda is.
         JavaClasses classes = new ClassFileImporter()
-                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                .importPackages("io.ostraka");
+                .importPaths(Stream.of(CHECKED.split(" "))
+                        .map(module -> Path.of("..", module, "target", "classes"))
+                        .toList());
         Stream<DynamicTest> reach = Stream.of(
                         only("org.rocksdb..", "io.ostraka.storage.."),
                         only("org.apache.ratis..", "io.ostraka.replication.raft.."),
