@@ -54,7 +54,7 @@ add_runtime() {
 add_startup_cache() {
   "$stage/runtime/bin/java" "@$stage/conf/jvm-required.options" "@$stage/conf/jvm.options" "@$stage/conf/jvm-training.options" \
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching -XX:AOTCacheOutput="$stage/lib/ostraka.aot" \
-    -cp "$stage/lib/ostraka.jar" io.ostraka.server.cli.Main train "$stage/lib/ostraka.classes" < /dev/null > "$target/training.log" 2>&1 ||
+    -cp "$stage/lib/ostraka.jar" io.ostraka.server.cli.Main train --precompile "$stage/lib" < /dev/null > "$target/training.log" 2>&1 ||
     { cat "$target/training.log" >&2; return 1; }
 }
 

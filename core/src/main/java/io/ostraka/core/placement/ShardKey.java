@@ -24,6 +24,7 @@ import org.bson.BsonNull;
 import org.bson.BsonString;
 import org.bson.BsonType;
 import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A shard key's pattern, compiled: from documents and bounds to key bytes. A missing field counts as the field's default,
@@ -42,6 +43,9 @@ public final class ShardKey {
     private record Field(String name, String[] path, boolean hashed, BsonValue absent) {}
 
     private final BsonDocument pattern;
+    /** Cached, because a router names the key in the reason for each broadcast. */
+    private @Nullable String text;
+
     private final BsonDocument defaults;
     private final List<String> names;
     private final List<Field> fields;
@@ -476,6 +480,11 @@ public final class ShardKey {
 
     @Override
     public String toString() {
-        return pattern.toJson();
+        String known = text;
+        if (known == null) {
+            known = pattern.toJson();
+            text = known;
+        }
+        return known;
     }
 }

@@ -6,7 +6,6 @@ import io.ostraka.server.training.TrainedClasses;
 import io.ostraka.storage.NativeLibrary;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /** Starts the background compilation of the code that a server's role needs, if the launcher has enabled it. */
@@ -19,30 +18,19 @@ final class Precompilation {
     /** Long enough for the JVM to request all compilations, even on busy processors. */
     private static final Duration QUEUEING_TIME = Duration.ofSeconds(15);
 
-    private static final List<String> MEMBER_PACKAGES = List.of(
-            "io.ostraka.node.",
-            "io.ostraka.storage.",
-            "io.ostraka.replication.",
-            "io.ostraka.sharding.",
-            "org.rocksdb.",
-            "org.apache.ratis.");
-
     private Precompilation() {}
 
     static void start(Console console, ServerSettings settings) {
         String list = console.property(CLASS_LIST, "");
-        if (list.isEmpty()) {
+        // Config servers get few requests, so compiled code would mostly waste their memory.
+        if (list.isEmpty() || settings.role() == ServerSettings.Role.CONFIG) {
             return;
         }
-        List<String> unused = switch (settings.role()) {
-            case ROUTER -> MEMBER_PACKAGES;
-            case ALONE, SHARD, CONFIG -> List.of("io.ostraka.router.");
-        };
         if (settings.role() != ServerSettings.Role.ROUTER) {
             // RocksDB's classes would otherwise load the library themselves and leave its file behind.
             NativeLibrary.load();
         }
         SynchronousC1.enableFor(QUEUEING_TIME);
-        var _ = TrainedClasses.initialize(Path.of(list), name -> unused.stream().noneMatch(name::startsWith));
+        var _ = TrainedClasses.initialize(Path.of(list));
     }
 }

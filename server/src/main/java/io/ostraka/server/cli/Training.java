@@ -4,20 +4,16 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import io.ostraka.server.log.ServerLog;
-import io.ostraka.server.options.ServerSettings;
-import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.training.TrainedClasses;
 import io.ostraka.server.training.TrainingWorkload;
-import io.ostraka.storage.StorageLimits;
-import io.ostraka.storage.StorageResources;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 
@@ -27,18 +23,30 @@ final class Training {
 
     private static final Duration DURATION = Duration.ofSeconds(25);
 
+    /** Servers precompile only what the training compiled, and two cores need this long to compile all of it. */
+    private static final Duration PRECOMPILE_DURATION = Duration.ofSeconds(60);
+
+    private static final int EMBEDDED_ROUNDS = 50;
+
     private Training() {}
 
-    /** Trains, and writes the list of {@link TrainedClasses} to the file that the argument names, if there is one. */
+    /**
+     * Trains briefly in this JVM. With {@code --precompile DIRECTORY}, trains longer with a {@link TrainingRouter}, and
+     * writes each program's list of {@link TrainedClasses}.
+     */
     static ExitCode run(Console console, List<String> arguments) {
-        long end = Clock.SYSTEM.nanos() + DURATION.toNanos();
-        Runnable training = () -> train(console, _ -> Clock.SYSTEM.nanos() < end)
-                .forEach((command, reply) -> console.err().println(command + " failed: " + reply));
         try {
-            if (arguments.isEmpty()) {
-                training.run();
+            if (arguments.size() == 3 && arguments.getFirst().equals(TrainingRouter.OPTION)) {
+                TrainedClasses.record(
+                        Path.of(arguments.get(1), "mongos.classes"),
+                        () -> TrainingRouter.serve(console, arguments.get(2)));
+            } else if (arguments.size() == 2 && arguments.getFirst().equals("--precompile")) {
+                Path directory = Files.createDirectories(Path.of(arguments.get(1)));
+                TrainedClasses.record(
+                        directory.resolve("mongod.classes"),
+                        () -> trainFor(console, PRECOMPILE_DURATION, Optional.of(directory)));
             } else {
-                TrainedClasses.record(Path.of(arguments.getFirst()), training);
+                trainFor(console, DURATION, Optional.empty());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -46,35 +54,32 @@ final class Training {
         return ExitCode.CLEAN;
     }
 
+    private static void trainFor(Console console, Duration duration, Optional<Path> routerFiles) {
+        long end = Clock.SYSTEM.nanos() + duration.toNanos();
+        train(console, routerFiles, _ -> Clock.SYSTEM.nanos() < end)
+                .forEach((command, reply) -> console.err().println(command + " failed: " + reply));
+    }
+
     /** Returns the last error reply to each command that failed. */
-    static Map<String, String> train(Console console, IntPredicate proceed) {
-        List<MemberProcess> members = new ArrayList<>();
+    static Map<String, String> train(Console console, Optional<Path> routerFiles, IntPredicate proceed) {
         try (ServerLog log = ServerLog.quiet(console.err());
                 EmbeddedCluster cluster = EmbeddedCluster.start(
                         ClusterSettings.DEFAULT.withInMemory(false), log, ClusterCommand.hooks(console, log));
-                StorageResources resources = StorageResources.open(StorageLimits.DEFAULT)) {
-            try {
-                List<String> primaries = new ArrayList<>();
-                for (int size : List.of(1, 3)) {
-                    String name = "training" + size;
-                    List<String> hosts = new ArrayList<>();
-                    for (int i = 0; i < size; i++) {
-                        Path folder = Files.createDirectory(cluster.folder().resolve(name + "-" + i));
-                        List<String> options = List.of("--port", "0", "--replSet", name, "--dbpath", folder.toString());
-                        ServerSettings settings = ServerSettings.parse("mongod", options)
-                                .settings()
-                                .orElseThrow();
-                        members.add(ServerCommand.startMember(
-                                new ServerCommand(console, "mongod").process(settings, log, options),
-                                settings,
-                                resources));
-                        hosts.add(members.getLast().address());
-                    }
-                    primaries.add(TrainingWorkload.initiate(name, hosts));
+                TrainingMembers members = new TrainingMembers(console, log, cluster.folder())) {
+            List<String> primaries = List.of(members.start("single", 1), members.start("replicated", 3));
+            String embedded = "127.0.0.1:" + cluster.port();
+            if (routerFiles.isEmpty()) {
+                return TrainingWorkload.run(embedded, primaries, proceed);
+            }
+            String config = "config/" + members.start("config", 1, "--configsvr");
+            try (TrainingRouter router = TrainingRouter.start(routerFiles.get(), config)) {
+                for (String shard : List.of("shard0", "shard1", "shard2")) {
+                    TrainingWorkload.addShard(router.address(), shard + "/" + members.start(shard, 1, "--shardsvr"));
                 }
-                return TrainingWorkload.run("127.0.0.1:" + cluster.port(), primaries, proceed);
-            } finally {
-                members.forEach(MemberProcess::close);
+                Map<String, String> errors = TrainingWorkload.run(router.address(), primaries, proceed);
+                // The members' cache also starts `ostraka cluster`, which needs the classes of an embedded router.
+                errors.putAll(TrainingWorkload.run(embedded, List.of(), round -> round <= EMBEDDED_ROUNDS));
+                return errors;
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -53,14 +52,14 @@ public final class TrainedClasses {
     }
 
     /**
-     * Initializes the wanted classes and returns their number. An unreadable or outdated list only slows the warm-up.
+     * Initializes the listed classes and returns their number. An unreadable or outdated list only slows the warm-up.
      * Call this before other threads start: two threads that initialize mutually dependent classes can deadlock.
      */
-    public static int initialize(Path list, Predicate<String> wanted) {
+    public static int initialize(Path list) {
         int count = 0;
         try {
             for (String name : Files.readAllLines(list)) {
-                count += wanted.test(name) && initialize(name) ? 1 : 0;
+                count += initialize(name) ? 1 : 0;
             }
         } catch (IOException e) {
             LogEvent.log(LOG.atWarn(), 20_000_485, "Cannot read {path}, so precompilation is incomplete", list);

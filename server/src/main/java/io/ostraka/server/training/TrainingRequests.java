@@ -28,7 +28,8 @@ final class TrainingRequests {
 
     private static final int KEYS = DOCUMENTS / 10;
     private static final int IDS_PER_CLIENT = 10_000_000;
-    private static final List<BsonDocument> TEMPLATES = readTemplates();
+    private static final List<BsonDocument> TEMPLATES = readTemplates(1);
+    private static final List<BsonDocument> COMMON_TEMPLATES = readTemplates(32);
     private static final BsonDocument DOCUMENT = BsonDocument.parse("""
             {_id: 0, account: 0, name: '#text', state: 'open', at: '#date', amount: '#id', rate: 0.5, paid: false,
              place: {town: '#text', note: null}, labels: ['#text', 'new'], version: 0,
@@ -49,12 +50,13 @@ final class TrainingRequests {
         nextId = firstId;
     }
 
-    private static List<BsonDocument> readTemplates() {
+    private static List<BsonDocument> readTemplates(int minFrequency) {
         try (InputStream file = Objects.requireNonNull(TrainingRequests.class.getResourceAsStream("requests.txt"))) {
             return new String(file.readAllBytes(), UTF_8)
                     .lines()
                     .filter(line -> !line.startsWith("#"))
                     .map(line -> line.split(" ", 2))
+                    .filter(line -> Integer.parseInt(line[0]) >= minFrequency)
                     .flatMap(line ->
                             Collections.nCopies(Integer.parseInt(line[0]), BsonDocument.parse(line[1])).stream())
                     .toList();
@@ -65,6 +67,11 @@ final class TrainingRequests {
 
     BsonDocument next() {
         return fill(TEMPLATES.get(random.nextInt(TEMPLATES.size())));
+    }
+
+    /** Returns one of the most frequent requests, which are all cheap. */
+    BsonDocument nextCommon() {
+        return fill(COMMON_TEMPLATES.get(random.nextInt(COMMON_TEMPLATES.size())));
     }
 
     /** Returns a copy of a template with its placeholders replaced. */

@@ -21,7 +21,10 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class TrainingWorkload {
 
-    private static final int ROUTER_CLIENTS = 4;
+    private static final int ROUTER_CLIENTS = 7;
+    /** Further clients send only cheap requests. Without them, a router would get too few to compile its code. */
+    private static final int MIXED_CLIENTS = 3;
+
     private static final int DIRECT_CLIENTS = 2;
     private static final int TRANSACTION_EVERY = 50;
     private static final int MAINTENANCE_EVERY = 800;
@@ -48,6 +51,15 @@ public final class TrainingWorkload {
         primaries.forEach(primary -> workload.start(primary, DIRECT, DIRECT_CLIENTS, proceed, clients));
         clients.forEach(CompletableFuture::join);
         return workload.errors;
+    }
+
+    public static void addShard(String router, String shard) throws IOException {
+        try (TrainingConnection connection = new TrainingConnection(router, new UUID(2, 1))) {
+            RawDocument reply = connection.run(BsonDocument.parse("{addShard: '" + shard + "', $db: 'admin'}"));
+            if (reply.find("errmsg") != null) {
+                throw new IOException("Cannot add the training shard: " + reply);
+            }
+        }
     }
 
     /** Initiates a replica set and returns its primary. */
@@ -82,8 +94,8 @@ public final class TrainingWorkload {
             int number = i;
             clients.add(prepared.thenCompose(_ -> spawn(address, number, collections, (connection, requests) -> {
                 for (int round = 1; proceed.test(round); round++) {
-                    send(connection, requests.next());
-                    if (round % TRANSACTION_EVERY == 0) {
+                    send(connection, number < MIXED_CLIENTS ? requests.next() : requests.nextCommon());
+                    if (number < MIXED_CLIENTS && round % TRANSACTION_EVERY == 0) {
                         connection.transact(List.of(requests.fill(TRANSFER), requests.fill(TRANSFER), COMMIT.clone()));
                     }
                     if (number == 0 && round % MAINTENANCE_EVERY == 0) {

@@ -20,11 +20,9 @@ class TrainedClassesTest {
     }
 
     @Test
-    void skipsUnwantedAndMissingClasses(@TempDir Path directory) throws IOException {
-        Path list = Files.write(directory.resolve("classes"), List.of("java.util.BitSet", "no.Such", "java.time.Year"));
-        assertThat(TrainedClasses.initialize(list, name -> !name.startsWith("java.time.")))
-                .isOne();
-        assertThat(TrainedClasses.initialize(directory.resolve("absent"), _ -> true))
-                .isZero();
+    void skipsMissingClasses(@TempDir Path directory) throws IOException {
+        Path list = Files.write(directory.resolve("classes"), List.of("java.util.BitSet", "no.Such"));
+        assertThat(TrainedClasses.initialize(list)).isOne();
+        assertThat(TrainedClasses.initialize(directory.resolve("absent"))).isZero();
     }
 }
