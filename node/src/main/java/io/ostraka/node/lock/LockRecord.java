@@ -47,7 +47,8 @@ public final class LockRecord {
                 }
                 builder.close();
             }
-            case Resource.Key(var index, var key) -> builder.put("i", index).put("key", new BsonBinary(key));
+            case Resource.Key(var index, var key, var _) ->
+                builder.put("i", index).put("key", new BsonBinary(key));
             case Resource.Session(var lsid) -> builder.put("session", lsid);
         }
     }

@@ -19,7 +19,12 @@ sealed interface Resource {
      * @param index its ident
      * @param key a KeyString; not to be written to
      */
-    record Key(int index, byte[] key) implements Resource, Comparable<Key> {
+    record Key(int index, byte[] key, int hash) implements Resource, Comparable<Key> {
+        /** Computes the hash once, because locking and unlocking look a key up six times. */
+        Key(int index, byte[] key) {
+            this(index, key, 31 * index + KeyString.hash(key));
+        }
+
         @Override
         public int compareTo(Key other) {
             int byIndex = Integer.compare(index, other.index);
@@ -33,7 +38,7 @@ sealed interface Resource {
 
         @Override
         public int hashCode() {
-            return 31 * index + KeyString.hash(key);
+            return hash;
         }
     }
 }
