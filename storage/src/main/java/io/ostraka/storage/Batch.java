@@ -136,6 +136,10 @@ public final class Batch implements AutoCloseable {
         return Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(value | 1), 7);
     }
 
+    int count() {
+        return count;
+    }
+
     public long sizeBytes() {
         return bytes;
     }

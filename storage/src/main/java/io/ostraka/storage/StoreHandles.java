@@ -33,15 +33,17 @@ record StoreHandles(
         List<AutoCloseable> options,
         RecordCache cache,
         Map<Family, EmptyRanges> emptyRanges,
-        IndexCompaction indexCompaction) {
+        IndexCompaction indexCompaction,
+        LargeValueEncoder largeValues) {
     /** Pinned because checkpoints are sent to members that may run an older RocksDB. */
     static final int TABLE_FORMAT = 6;
 
     /** Writes a batch and returns its last sequence number. Serialized, so that the caches know the first in advance. */
     synchronized long write(WriteOptions how, Batch batch) throws RocksDBException {
         boolean written = false;
-        try (WriteBatch encoded = batch.encode(
-                family -> Objects.requireNonNull(handles.get(family)).getID())) {
+        try (WriteBatch encoded = LargeValueEncoder.suits(batch)
+                ? largeValues.encode(batch, this::handle)
+                : batch.encode(family -> handle(family).getID())) {
             long sequence = database.getLatestSequenceNumber() + 1;
             cache.beforeWrite(batch, sequence);
             emptyRanges.forEach((family, ranges) -> ranges.beforeWrite(batch.writes(family), sequence));
@@ -54,6 +56,10 @@ record StoreHandles(
                 cache.disable();
             }
         }
+    }
+
+    private ColumnFamilyHandle handle(Family family) {
+        return Objects.requireNonNull(handles.get(family));
     }
 
     void close() throws RocksDBException {
@@ -100,7 +106,8 @@ record StoreHandles(
                     options,
                     resources.newRecordCache(),
                     new EnumMap<>(Map.of(Family.RECORDS, new EmptyRanges(), Family.INDEX, new EmptyRanges())),
-                    new IndexCompaction());
+                    new IndexCompaction(),
+                    new LargeValueEncoder());
         } catch (RocksDBException | IOException e) {
             closeAll(options);
             throw new StorageFailure("the database in " + folder + " cannot be opened", e);

@@ -8,7 +8,9 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.RecordId;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -59,6 +61,32 @@ class EngineTest {
         try (ReadView view = engine.read()) {
             assertThat(ids(new RecordStore(7), view)).containsExactly(1L, 2L);
             assertThat(new RecordStore(7).get(view, RecordId.of(2))).asString().isEqualTo("two");
+        }
+    }
+
+    @Test
+    void batchOfLargeValuesKeepsItsOrderAndBytes() {
+        byte[] source = new byte[3 << 20];
+        new SplittableRandom(1).nextBytes(source);
+        int[] sizes = {0, 100, 8 << 10, 255 << 10, (1 << 20) - 1, 1 << 20, 2 << 20};
+        try (Batch batch = engine.batch()) {
+            batch.put(Family.OPLOG, new byte[] {1}, source);
+            batch.deleteRange(Family.OPLOG, new byte[] {0}, new byte[] {50});
+            batch.put(Family.OPLOG, new byte[] {60}, source);
+            batch.delete(Family.OPLOG, new byte[] {60});
+            for (int i = 0; i < sizes.length; i++) {
+                batch.put(Family.OPLOG, new byte[] {(byte) (10 + i)}, source, i, sizes[i]);
+            }
+            assertThat(LargeValueEncoder.suits(batch)).isTrue();
+            engine.write(batch);
+        }
+        try (ReadView view = engine.read()) {
+            assertThat(view.get(Family.OPLOG, new byte[] {1})).isNull();
+            assertThat(view.get(Family.OPLOG, new byte[] {60})).isNull();
+            for (int i = 0; i < sizes.length; i++) {
+                assertThat(view.get(Family.OPLOG, new byte[] {(byte) (10 + i)}))
+                        .isEqualTo(Arrays.copyOfRange(source, i, i + sizes[i]));
+            }
         }
     }
 
