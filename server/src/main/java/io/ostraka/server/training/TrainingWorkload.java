@@ -27,7 +27,7 @@ public final class TrainingWorkload {
 
     private static final int DIRECT_CLIENTS = 2;
     private static final int TRANSACTION_EVERY = 50;
-    private static final int MAINTENANCE_EVERY = 800;
+    private static final int MAINTENANCE_EVERY = 200;
     private static final List<String> ROUTED = List.of("plain", "byId", "byId", "byAccount", "byAccount");
     private static final List<String> DIRECT = List.of("plain");
     private static final BsonDocument TRANSFER =
