@@ -70,7 +70,7 @@ public final class Batch implements AutoCloseable {
         return writes.getOrDefault(family, List.of());
     }
 
-    /** Hands all writes to RocksDB in one native call. Index keys are sorted, because a memtable inserts neighbors faster. */
+    /** Hands all writes to RocksDB in one native call. */
     WriteBatch encode(ToIntFunction<Family> familyIds) {
         long size = bytes;
         for (Family family : writes.keySet()) {
@@ -79,9 +79,7 @@ public final class Batch implements AutoCloseable {
         }
         byte[] out = new byte[Math.toIntExact(size)];
         ByteBuffer.wrap(out).order(ByteOrder.LITTLE_ENDIAN).putInt(Long.BYTES, count);
-        if (!deletesRanges) {
-            writes.computeIfPresent(Family.INDEX, (_, own) -> sorted(own));
-        }
+        sortIndexEntries();
         int at = HEADER_BYTES;
         for (Family family : writes.keySet()) {
             int id = familyIds.applyAsInt(family);
@@ -94,6 +92,13 @@ public final class Batch implements AutoCloseable {
             }
         }
         return new WriteBatch(out);
+    }
+
+    /** A memtable inserts neighbors faster. A range deletion makes the order significant. */
+    void sortIndexEntries() {
+        if (!deletesRanges) {
+            writes.computeIfPresent(Family.INDEX, (_, own) -> sorted(own));
+        }
     }
 
     /** Sorts each index separately, which takes one pass where its keys ascend. Writes of one key keep their order. */

@@ -34,15 +34,15 @@ record StoreHandles(
         RecordCache cache,
         Map<Family, EmptyRanges> emptyRanges,
         IndexCompaction indexCompaction,
-        LargeValueEncoder largeValues) {
+        DirectEncoder directEncoder) {
     /** Pinned because checkpoints are sent to members that may run an older RocksDB. */
     static final int TABLE_FORMAT = 6;
 
     /** Writes a batch and returns its last sequence number. Serialized, so that the caches know the first in advance. */
     synchronized long write(WriteOptions how, Batch batch) throws RocksDBException {
         boolean written = false;
-        try (WriteBatch encoded = LargeValueEncoder.suits(batch)
-                ? largeValues.encode(batch, this::handle)
+        try (WriteBatch encoded = DirectEncoder.suits(batch)
+                ? directEncoder.encode(batch, this::handle)
                 : batch.encode(family -> handle(family).getID())) {
             long sequence = database.getLatestSequenceNumber() + 1;
             cache.beforeWrite(batch, sequence);
@@ -107,7 +107,7 @@ record StoreHandles(
                     resources.newRecordCache(),
                     new EnumMap<>(Map.of(Family.RECORDS, new EmptyRanges(), Family.INDEX, new EmptyRanges())),
                     new IndexCompaction(),
-                    new LargeValueEncoder());
+                    new DirectEncoder());
         } catch (RocksDBException | IOException e) {
             closeAll(options);
             throw new StorageFailure("the database in " + folder + " cannot be opened", e);

@@ -68,7 +68,8 @@ class EngineTest {
     void batchOfLargeValuesKeepsItsOrderAndBytes() {
         byte[] source = new byte[3 << 20];
         new SplittableRandom(1).nextBytes(source);
-        int[] sizes = {0, 100, 8 << 10, 255 << 10, (1 << 20) - 1, 1 << 20, 2 << 20};
+        byte[] longKey = Arrays.copyOf(source, 5_000);
+        int[] sizes = {0, 100, 8 << 10, 255 << 10, 1 << 20, (1 << 20) + 1, 2 << 20};
         try (Batch batch = engine.batch()) {
             batch.put(Family.OPLOG, new byte[] {1}, source);
             batch.deleteRange(Family.OPLOG, new byte[] {0}, new byte[] {50});
@@ -77,10 +78,12 @@ class EngineTest {
             for (int i = 0; i < sizes.length; i++) {
                 batch.put(Family.OPLOG, new byte[] {(byte) (10 + i)}, source, i, sizes[i]);
             }
-            assertThat(LargeValueEncoder.suits(batch)).isTrue();
+            batch.put(Family.INDEX, longKey, new byte[] {7});
+            assertThat(DirectEncoder.suits(batch)).isTrue();
             engine.write(batch);
         }
         try (ReadView view = engine.read()) {
+            assertThat(view.get(Family.INDEX, longKey)).containsExactly(7);
             assertThat(view.get(Family.OPLOG, new byte[] {1})).isNull();
             assertThat(view.get(Family.OPLOG, new byte[] {60})).isNull();
             for (int i = 0; i < sizes.length; i++) {
