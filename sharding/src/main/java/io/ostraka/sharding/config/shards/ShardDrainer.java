@@ -238,7 +238,9 @@ public final class ShardDrainer {
 
     private void checkDraining(ShardId id) {
         if (!services.catalog().shard(id).draining()) {
-            throw ILLEGAL_OPERATION.because("Shard '%s' is not draining; run startShardDraining first", id);
+            throw ILLEGAL_OPERATION.because(
+                    "Shard '%s' is not draining: draining was stopped or never started. Run startShardDraining or removeShard.",
+                    id);
         }
     }
 }
