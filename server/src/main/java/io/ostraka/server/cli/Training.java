@@ -72,7 +72,7 @@ final class Training {
                 return TrainingWorkload.run(embedded, primaries, proceed);
             }
             String config = "config/" + members.start("config", 1, "--configsvr");
-            try (TrainingRouter router = TrainingRouter.start(routerFiles.get(), config)) {
+            try (TrainingRouter router = TrainingRouter.start(console, routerFiles.get(), config)) {
                 for (String shard : List.of("shard0", "shard1", "shard2")) {
                     TrainingWorkload.addShard(router.address(), shard + "/" + members.start(shard, 1, "--shardsvr"));
                 }

@@ -36,7 +36,7 @@ final class TrainingRouter implements AutoCloseable {
     }
 
     /** Starts the child with this JVM's options. If this JVM creates a cache, the child creates one in the directory. */
-    static TrainingRouter start(Path directory, String configServers) throws IOException {
+    static TrainingRouter start(Console console, Path directory, String configServers) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(ProcessHandle.current().info().command().orElse("java"));
         for (String option : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
@@ -49,16 +49,15 @@ final class TrainingRouter implements AutoCloseable {
         String last = "";
         for (String line = output.readLine(); line != null; line = output.readLine()) {
             if (line.startsWith(READY)) {
-                Thread.ofPlatform().daemon().name("training-router").start(() -> discard(output));
+                Thread.ofPlatform()
+                        .daemon()
+                        .name("training-router")
+                        .start(() -> output.lines().forEach(console.err()::println));
                 return new TrainingRouter(process, line.substring(READY.length()));
             }
             last = line;
         }
         throw new IOException("The training router did not start: " + last);
-    }
-
-    private static void discard(BufferedReader output) {
-        output.lines().forEach(_ -> {});
     }
 
     /** Runs the child's router until standard input ends, which also happens if the parent dies. */
