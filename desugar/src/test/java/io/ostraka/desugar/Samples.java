@@ -30,6 +30,7 @@ public class Samples implements Supplier<List<Object>> {
 
         String name();
 
+        @SuppressWarnings("UnnecessaryLambda")
         default Supplier<String> greeting() {
             return () -> prefix() + name();
         }
