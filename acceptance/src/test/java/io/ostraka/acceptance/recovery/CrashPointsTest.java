@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -124,6 +125,13 @@ class CrashPointsTest {
             case INDEX_BUILD -> {
                 initiate(client, victim.address(), first);
                 insert(client, 18, 600_000);
+                // A build proposes 10,000 entries at a time, and must also crash between two proposals.
+                List<Integer> ids = IntStream.range(-12_000, 0).boxed().toList();
+                data(client)
+                        .insertMany(ids.stream()
+                                .map(id -> new Document("_id", id).append("n", id))
+                                .toList());
+                acknowledged.addAll(ids);
                 yield () -> data(client).createIndex(new Document("n", 1));
             }
             case GROWTH -> {
