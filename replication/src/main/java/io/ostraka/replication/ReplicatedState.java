@@ -23,6 +23,12 @@ public interface ReplicatedState {
      */
     void moveTo(LogPosition position);
 
+    /**
+     * Does most of the work of the next {@link #save}, during which no entry is applied. Unlike the other methods, it runs
+     * concurrently with them.
+     */
+    default void prepareSave() {}
+
     /** Writes all of it, with its position, to a folder that does not exist yet. */
     void save(Path folder);
 

@@ -33,6 +33,12 @@ import org.slf4j.LoggerFactory;
 public final class Engine implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
 
+    /** Memtables of this size are flushed in about 50 ms. */
+    private static final long BACKLOG_BYTES = 12 << 20;
+
+    /** Each pass adds a level 0 file, and leaves what was written meanwhile. */
+    private static final int BACKLOG_PASSES = 3;
+
     /** Where what was written is safe when a call returns. */
     public enum Journal {
         /** RocksDB's own log, synced: this database is the only place. */
@@ -245,6 +251,13 @@ public final class Engine implements AutoCloseable {
             throw fail("Cannot flush the store in " + folder, e);
         } finally {
             use.readLock().unlock();
+        }
+    }
+
+    /** Flushes large memtables while writes continue, so that a checkpoint taken next has little to wait for. */
+    public void flushBacklog() {
+        for (int pass = 0; pass < BACKLOG_PASSES && property("cur-size-all-mem-tables") > BACKLOG_BYTES; pass++) {
+            flush();
         }
     }
 

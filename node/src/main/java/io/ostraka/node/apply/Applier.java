@@ -304,6 +304,11 @@ public final class Applier implements ReplicatedState {
     }
 
     @Override
+    public void prepareSave() {
+        engine.flushBacklog();
+    }
+
+    @Override
     public void save(Path folder) {
         engine.checkpoint(folder);
     }

@@ -111,6 +111,7 @@ public final class RaftGroup implements ReplicaGroup {
     private final RaftServer server;
     private final EntryApplier applier;
     private Leadership candidate;
+    private volatile Thread saver;
     private volatile Leadership leadership;
     private volatile long frozenUntil;
     private volatile boolean withheld;
@@ -427,11 +428,24 @@ public final class RaftGroup implements ReplicaGroup {
             boolean due = bytes >= settings.log().checkpointBytes()
                     || entries >= settings.log().checkpointEntries();
             if (due && savingAsked.compareAndSet(false, true)) {
-                onEvents(() -> {
-                    CompletableFuture<Void> unused = save().whenComplete((_, _) -> savingAsked.set(false));
-                });
+                saver = Thread.ofPlatform()
+                        .daemon()
+                        .name("checkpoint-" + settings.name())
+                        .start(RaftGroup.this::saveInBackground);
             }
         }
+    }
+
+    private void saveInBackground() {
+        try {
+            settings.state().prepareSave();
+        } catch (RuntimeException e) {
+            // If storage has failed, the checkpoint fails too and stops the member.
+            LOG.debug("Cannot prepare a checkpoint", e);
+        }
+        onEvents(() -> {
+            CompletableFuture<Void> unused = save().whenComplete((_, _) -> savingAsked.set(false));
+        });
     }
 
     private void fail(Throwable cause) {
@@ -701,11 +715,13 @@ public final class RaftGroup implements ReplicaGroup {
                     failed);
         }
         boolean interrupted = false;
-        while (submitter.isAlive()) {
-            try {
-                submitter.join();
-            } catch (InterruptedException e) {
-                interrupted = true;
+        for (Thread thread : new Thread[] {submitter, saver}) {
+            while (thread != null && thread.isAlive()) {
+                try {
+                    thread.join();
+                } catch (InterruptedException e) {
+                    interrupted = true;
+                }
             }
         }
         fates.unknown("this member is shutting down");

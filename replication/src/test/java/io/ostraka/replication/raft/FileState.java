@@ -21,6 +21,8 @@ final class FileState implements ReplicatedState {
     private final List<String> texts = new ArrayList<>();
     private LogPosition applied;
     private int restores;
+    private int saves;
+    private volatile Runnable preparation = () -> {};
 
     FileState(Path folder) {
         file = folder.resolve(FILE);
@@ -87,6 +89,20 @@ final class FileState implements ReplicatedState {
         }
     }
 
+    /** Replaces the preparation of each checkpoint. */
+    void onPrepareSave(Runnable action) {
+        preparation = action;
+    }
+
+    @Override
+    public void prepareSave() {
+        preparation.run();
+    }
+
+    synchronized int saves() {
+        return saves;
+    }
+
     @Override
     public synchronized void save(Path folder) {
         try {
@@ -95,6 +111,7 @@ final class FileState implements ReplicatedState {
             throw new UncheckedIOException(e);
         }
         write(folder.resolve(FILE));
+        saves++;
     }
 
     @Override

@@ -66,7 +66,7 @@ class RaftGroupTest {
                     transport,
                     ReplicationLimits.DEFAULT,
                     TIMES,
-                    new RaftLimits(1_000_000, 1L << 40, kept, (long) kept << 20, 4 << 20),
+                    new RaftLimits(1_000_000, checkpointBytes, kept, (long) kept << 20, 4 << 20),
                     Clock.SYSTEM,
                     Ids.system());
         }
@@ -99,6 +99,7 @@ class RaftGroupTest {
 
     private final Map<UUID, Node> nodes = new ConcurrentHashMap<>();
     private int kept = 10_000;
+    private long checkpointBytes = 1L << 40;
     private final Set<UUID> cut = ConcurrentHashMap.newKeySet();
 
     private final Map<UUID, UUID> strangers = new ConcurrentHashMap<>();
@@ -305,6 +306,28 @@ class RaftGroupTest {
     @Test
     void aMemberWhoseEntriesAreStillThereReplaysThem() throws Exception {
         assertThat(restoresOfAMemberThatWasAway()).isZero();
+    }
+
+    @Test
+    void writesCommitWhileACheckpointIsPrepared() throws Exception {
+        checkpointBytes = 100_000;
+        Node node = new Node(1);
+        CompletableFuture<Void> preparing = new CompletableFuture<>();
+        CompletableFuture<Void> prepared = new CompletableFuture<>();
+        node.state.onPrepareSave(() -> {
+            preparing.complete(null);
+            prepared.join();
+        });
+        node.create(List.of(node.member()));
+        try {
+            write(leader(List.of(node)), "x".repeat(200_000));
+            preparing.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            write(node, "meanwhile");
+            assertThat(node.state.saves()).isZero();
+        } finally {
+            prepared.complete(null);
+        }
+        until(() -> node.state.saves() == 1);
     }
 
     private int restoresOfAMemberThatWasAway() throws Exception {
