@@ -135,20 +135,26 @@ final class EmptyRanges {
 
     /** Shrinks the ranges that a batch is about to write into. */
     synchronized void beforeWrite(List<Batch.Write> writes, long sequence) {
+        int previous = -1;
+        boolean counted = false;
+        List<Watch> own = List.of();
         for (Batch.Write write : writes) {
             if (write.key().length < Integer.BYTES) {
                 continue;
             }
             newest = sequence;
             int ident = Keys.getInt(write.key(), 0);
-            if (!hasTombstones(ident)) {
-                if (write.kind() == Batch.Kind.DELETE) {
-                    deletes.incrementAndGet(Math.floorMod(ident, deletes.length()));
+            if (ident != previous) {
+                previous = ident;
+                counted = hasTombstones(ident);
+                own = watches.getOrDefault(ident, List.of());
+            }
+            if (write.kind() == Batch.Kind.PUT) {
+                for (int i = 0; i < own.size(); i++) {
+                    own.get(i).put(write.key());
                 }
-            } else if (write.kind() == Batch.Kind.PUT) {
-                for (Watch watch : watches.getOrDefault(ident, List.of())) {
-                    watch.put(write.key());
-                }
+            } else if (write.kind() == Batch.Kind.DELETE && !counted) {
+                counted = deletes.incrementAndGet(Math.floorMod(ident, deletes.length())) >= MIN_DELETES;
             }
         }
     }

@@ -29,6 +29,7 @@ final class IndexCompaction {
     private final AtomicLong recent = new AtomicLong();
     private final LongAdder seeks = new LongAdder();
     private long unmerged;
+    private boolean flushing;
     private int trigger = LEVEL_0_FILES;
     // Both lose a quarter at each check.
     private long writeRate;
@@ -60,7 +61,13 @@ final class IndexCompaction {
             try (FlushOptions flush = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
                 store.database().flush(flush, List.copyOf(store.handles().values()));
             }
-            setTrigger(store.database(), index, 1);
+            flushing = true;
+        } else if (idle && flushing) {
+            // A merge that starts before the flush ends would have to be repeated.
+            flushing = store.database().getLongProperty(index, "rocksdb.num-immutable-mem-table") > 0;
+            if (!flushing) {
+                setTrigger(store.database(), index, 1);
+            }
         } else if (!idle && writeRate > Math.max(BULK_WRITES, 2 * seekRate)) {
             setTrigger(store.database(), index, BULK_LEVEL_0_FILES);
         } else if (trigger == 1 ? !idle : seekRate > writeRate) {

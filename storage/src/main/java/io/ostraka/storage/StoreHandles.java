@@ -8,6 +8,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import org.jspecify.annotations.NullMarked;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -124,6 +125,8 @@ record StoreHandles(
                 .setMaxBackgroundJobs(limits.backgroundJobs())
                 .setMaxTotalWalSize(limits.journalBytes())
                 .setMaxOpenFiles(256)
+                // The disk starts writing a large batch while the rest of it is still being checksummed.
+                .setWalBytesPerSync(256 << 10)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(2)
                 .setStatsDumpPeriodSec(0)
@@ -144,7 +147,9 @@ record StoreHandles(
         if (family == Family.RECORDS || family == Family.META) {
             table.setFilterPolicy(resources.filter());
         }
-        try (Options base = new Options();
+        try (ColumnFamilyOptions parsed = parsedOptions(family);
+                DBOptions defaults = new DBOptions();
+                Options base = new Options(defaults, parsed);
                 var deletions =
                         TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(50_000, 45_000, 0)) {
             base.setTablePropertiesCollectorFactory(List.of(deletions));
@@ -162,6 +167,16 @@ record StoreHandles(
             options.add(result);
             return result;
         }
+    }
+
+    /** Returns the options that RocksDB's Java API accepts only as text. */
+    private static ColumnFamilyOptions parsedOptions(Family family) {
+        // RocksDB rewrites each bottommost file once no snapshot needs its sequence numbers, to drop old versions. The
+        // oplog has none, and each truncation covers the earlier ones.
+        Properties text = new Properties();
+        text.setProperty(
+                "bottommost_file_compaction_delay", Integer.toString(family == Family.OPLOG ? Integer.MAX_VALUE : 0));
+        return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(text));
     }
 
     private static void closeAll(List<AutoCloseable> options) {

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.file.Directories;
 import io.ostraka.core.key.RecordId;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -284,5 +286,33 @@ class EngineTest {
             assertThat(rows.first()).isTrue();
             assertThat(rows.skip(Long.MAX_VALUE)).isEqualTo(IndexCompaction.MIN_BURST - 1);
         }
+    }
+
+    @Test
+    void releasingASnapshotDoesNotRewriteTheOplog() throws IOException {
+        List<Path> files;
+        try (ReadView _ = engine.read();
+                Batch batch = engine.batch()) {
+            batch.put(Family.OPLOG, Keys.ofInt(1), new byte[100]);
+            engine.write(batch);
+            engine.flush();
+            files = Directories.list(folder.resolve("db"), ".*\\.sst");
+            put(new RecordStore(1), 1, "later");
+        }
+        // RocksDB schedules such a compaction before the release returns.
+        assertThat(engine.property("compaction-pending")).isZero();
+        assertThat(engine.property("num-running-compactions")).isZero();
+        assertThat(Directories.list(folder.resolve("db"), ".*\\.sst")).isEqualTo(files);
+    }
+
+    @Test
+    void onlyALargeBacklogIsFlushed() {
+        put(new RecordStore(1), 1, "small");
+        engine.flushBacklog();
+        assertThat(engine.property("num-entries-active-mem-table")).isEqualTo(1);
+        put(new RecordStore(1), 2, "x".repeat(15 << 20));
+        engine.flushBacklog();
+        assertThat(engine.property("num-entries-active-mem-table")).isZero();
+        assertThat(engine.property("num-immutable-mem-table")).isZero();
     }
 }
