@@ -40,7 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Inserts documents, about a megabyte per proposal. It evaluates one proposal while the previous one commits. Thread-safe. */
+/** Inserts documents, a few megabytes at most per proposal. It evaluates one proposal while the previous one commits. Thread-safe. */
 @NullMarked
 public final class Inserter {
 
@@ -287,9 +287,7 @@ public final class Inserter {
         private List<Ready> prepare(CollectionEntry collection) {
             List<Ready> group = new ArrayList<>();
             long bytes = 0;
-            while (next < documents.size()
-                    && bytes < WriteLimits.PROPOSAL_BYTES
-                    && group.size() < WriteLimits.PROPOSAL_DOCUMENTS) {
+            while (next < documents.size() && !WriteLimits.isInsertFull(group.size(), bytes)) {
                 int index = next++;
                 try {
                     RawDocument document = parts.prepare(collection, documents.get(index));

@@ -16,7 +16,18 @@ public final class WriteLimits {
     /** Bytes a transaction may change, which are one proposal in the end. */
     static final long TRANSACTION_BYTES = 48L << 20;
 
+    /** Large documents cost little but the disk sync, so more of their bytes share one. It stays below a humongous object. */
+    private static final int LARGE_INSERT_BYTES = 7 << 19;
+
+    private static final int LARGE_DOCUMENT_BYTES = 32 << 10;
+
     private WriteLimits() {}
+
+    /** Whether a proposal that inserts this much is full. */
+    public static boolean isInsertFull(int documents, long bytes) {
+        boolean large = bytes >= (long) documents * LARGE_DOCUMENT_BYTES;
+        return documents >= PROPOSAL_DOCUMENTS || bytes >= (large ? LARGE_INSERT_BYTES : PROPOSAL_BYTES);
+    }
 
     /** @throws io.ostraka.core.error.CommandException 257 TransactionTooLarge */
     public static void checkTransaction(long bytes) {
