@@ -312,13 +312,17 @@ public final class Splitter implements AutoCloseable {
         looked.put(id, chunk.version());
     }
 
-    /** @return how many bytes the chunk holds, or held */
+    /** Splits a chunk that is too large. Returns its previous size, or an upper bound below {@code chunkBytes}. */
     private long split(RoutingTable table, Chunk chunk, long chunkBytes, boolean rising) {
         SplitPoints found;
         try (View view = views.open()) {
             Optional<CollectionEntry> entry = view.find(table.namespace());
             if (entry.isEmpty()) {
                 return 0;
+            }
+            long all = view.totals(entry.get()).bytes();
+            if (all < chunkBytes) {
+                return all;
             }
             found = SplitPoints.every(view, entry.get(), table.key(), chunk.range(), chunkBytes / 2, walking());
         }
