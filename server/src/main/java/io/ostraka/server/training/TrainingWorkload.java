@@ -28,6 +28,7 @@ public final class TrainingWorkload {
     private static final int DIRECT_CLIENTS = 2;
     private static final int TRANSACTION_EVERY = 50;
     private static final int MAINTENANCE_EVERY = 200;
+    private static final int IDLE_MIGRATIONS = 4;
     private static final List<String> ROUTED = List.of("plain", "byId", "byId", "byAccount", "byAccount");
     private static final List<String> DIRECT = List.of("plain");
     private static final BsonDocument TRANSFER =
@@ -146,6 +147,10 @@ public final class TrainingWorkload {
                                     "documents",
                                     TrainingRequests.array(TrainingRequests.DOCUMENTS, requests::document)));
         }
+        // Shards without clients migrate in large, pipelined batches.
+        for (int turn = 1; collections.equals(ROUTED) && turn <= IDLE_MIGRATIONS; turn++) {
+            migrate(connection, turn);
+        }
         send(
                 connection,
                 "{create: 'summaries', viewOn: '" + collections.getLast()
@@ -181,11 +186,15 @@ public final class TrainingWorkload {
                 "{aggregate: 'moved', pipeline: [{$group: {_id: '$account', n: {$sum: " + turn
                         + "}}}, {$merge: 'totals'}], cursor: {}}");
         if (collections.equals(ROUTED)) {
-            send(
-                    connection,
-                    "{moveRange: 'training.moved', min: {_id: {$minKey: 1}}, max: {_id: {$maxKey: 1}}, "
-                            + "toShard: 'shard" + turn % 2 + "', waitForDelete: true, $db: 'admin'}");
+            migrate(connection, turn);
         }
+    }
+
+    private void migrate(TrainingConnection connection, int turn) throws IOException {
+        send(
+                connection,
+                "{moveRange: 'training.moved', min: {_id: {$minKey: 1}}, max: {_id: {$maxKey: 1}}, " + "toShard: 'shard"
+                        + turn % 2 + "', waitForDelete: true, $db: 'admin'}");
     }
 
     private void send(TrainingConnection connection, String command) throws IOException {
