@@ -106,7 +106,7 @@ public final class ShardServer implements AutoCloseable {
         ClientLoad load = new ClientLoad(parts.clock());
         deleter = new RangeDeleter(
                 member.views(),
-                member.mover(),
+                member.orphanDeleter(),
                 member.atomicWrite(),
                 parts.clock(),
                 RangeDeleter.Limits.DEFAULT,

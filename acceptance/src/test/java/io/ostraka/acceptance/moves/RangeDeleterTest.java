@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -38,6 +39,8 @@ import org.bson.Document;
 import org.bson.types.ObjectId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Documents that a move is bringing are unowned like those that one has left behind; they must not be taken for them. */
 class RangeDeleterTest {
@@ -60,10 +63,14 @@ class RangeDeleterTest {
         }
     }
 
-    @Test
-    void whatAMoveBringsIsNotCleanedUp() {
+    private interface Scenario {
+        void run(Member member, RangeDeleter deleter, CollectionEntry entry);
+    }
+
+    /** Runs a scenario on a shard that stores the documents with the IDs 1 to {@code count}, the first ones large. */
+    private void withDocuments(int count, int large, Scenario scenario) {
         MemberProcess.Settings settings = new MemberProcess.Settings(
-                MemberProcess.Kind.SHARD,
+                MemberProcess.Kind.ALONE, // A shard would run its own deleter.
                 folder,
                 "shard0",
                 false,
@@ -77,23 +84,57 @@ class RangeDeleterTest {
                         "mongodb://" + process.address() + "/?directConnection=true");
                 RangeDeleter deleter = new RangeDeleter(
                         process.member().views(),
-                        process.member().mover(),
+                        process.member().orphanDeleter(),
                         process.member().atomicWrite(),
                         Clock.SYSTEM,
                         RangeDeleter.Limits.DEFAULT,
                         new ShardCounters(),
                         new ClientLoad(Clock.SYSTEM))) {
-            Member member = process.member();
             client.getDatabase("d")
                     .getCollection("things")
-                    .insertMany(List.of(new Document("_id", 1), new Document("_id", 2), new Document("_id", 3)));
-            CollectionEntry entry = member.views().catalog().get(THINGS);
-            Generation generation = new Generation(new ObjectId(), new BsonTimestamp(1, 1));
-            Ownership nothing = Ownership.of(KEY, new PlacementVersion(generation, 1, 0), KeyRanges.NONE);
+                    .insertMany(IntStream.rangeClosed(1, count)
+                            .mapToObj(id ->
+                                    new Document("_id", id).append("data", new byte[id <= large ? 1_000_000 : 100]))
+                            .toList());
+            scenario.run(
+                    process.member(),
+                    deleter,
+                    process.member().views().catalog().get(THINGS));
+        }
+    }
+
+    private static Optional<Ownership> owning(KeyRanges ranges) {
+        Generation generation = new Generation(new ObjectId(), new BsonTimestamp(1, 1));
+        return Optional.of(Ownership.of(KEY, new PlacementVersion(generation, 1, 0), ranges));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"23, 23, 0", "6000, 23, 0", "6000, 23, 7", "6000, 0, 2600"})
+    void onePassDeletesAllOrphansAndNoOwnedDocument(int count, int large, int owned) {
+        withDocuments(count, large, (member, deleter, entry) -> {
+            KeyRanges kept =
+                    owned == 0 ? KeyRanges.NONE : KeyRanges.of(List.of(new KeyRange(bound(3), bound(3 + owned))));
+            member.transact(List.of(), List.of(THINGS), operation(member), evaluation -> {
+                evaluation.setOwnership(THINGS, owning(kept));
+                return null;
+            });
+            deleter.schedule(OLD_MOVE, THINGS, entry.uuid(), ALL);
+            assertThat(deleter.finishAll()).isZero();
+            assertThat(documents(member)).isEqualTo(owned);
+        });
+    }
+
+    private static byte[] bound(int id) {
+        return KEY.encodeBound(new BsonDocument("_id", new BsonInt32(id)));
+    }
+
+    @Test
+    void whatAMoveBringsIsNotCleanedUp() {
+        withDocuments(3, 0, (member, deleter, entry) -> {
             BsonDocument receipt =
                     MoveRows.of(NEW_MOVE, THINGS, entry.uuid(), ALL).append("state", new BsonString("PULLING"));
             member.transact(List.of(MoveRows.RECEIPTS), List.of(THINGS), operation(member), evaluation -> {
-                evaluation.setOwnership(THINGS, Optional.of(nothing));
+                evaluation.setOwnership(THINGS, owning(KeyRanges.NONE));
                 evaluation.put(MoveRows.RECEIPTS, receipt);
                 return null;
             });
@@ -109,6 +150,6 @@ class RangeDeleterTest {
                     evaluation -> evaluation.delete(MoveRows.RECEIPTS, new BsonBinary(NEW_MOVE)));
             assertThat(deleter.finishAll()).isZero();
             assertThat(documents(member)).isZero();
-        }
+        });
     }
 }

@@ -38,10 +38,14 @@ public final class ProposalCodec {
         private RawDocument shared = RawDocument.EMPTY;
 
         public Draft(List<Change> first) {
-            sink = new ProposalSink(sizeOf(first));
+            this(sizeOf(first));
+            add(first);
+        }
+
+        public Draft(int expectedBytes) {
+            sink = new ProposalSink(expectedBytes);
             sink.raw(VERSION);
             sink.eight(0);
-            add(first);
         }
 
         public byte[] finish(long reading, List<Change> last) {
@@ -49,7 +53,7 @@ public final class ProposalCodec {
             return ByteBuffer.wrap(sink.toByteArray()).putLong(1, reading).array();
         }
 
-        private void add(List<Change> changes) {
+        public void add(List<Change> changes) {
             for (Change change : changes) {
                 if (change instanceof Change.DocumentRow row && !row.shared().equals(shared)) {
                     shared = row.shared();

@@ -27,6 +27,7 @@ import io.ostraka.node.local.FixedCollection;
 import io.ostraka.node.local.Oplog;
 import io.ostraka.node.local.Profiles;
 import io.ostraka.node.migration.MigrationWriter;
+import io.ostraka.node.migration.OrphanDeleter;
 import io.ostraka.node.migration.ReshardWriter;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.prepared.PreparedReads;
@@ -472,6 +473,10 @@ public final class Member implements AutoCloseable {
 
     public MigrationWriter mover() {
         return new MigrationWriter(parts);
+    }
+
+    public OrphanDeleter orphanDeleter() {
+        return new OrphanDeleter(parts);
     }
 
     /** Writes what one donor of a resharding sends; see {@link ReshardWriter}. */

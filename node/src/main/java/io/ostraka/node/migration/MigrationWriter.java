@@ -33,13 +33,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Writes for migration recipients and range deletion. Incoming documents are unowned and skip uniqueness checks. They
+ * Writes for migration recipients. Incoming documents are unowned and skip uniqueness checks. They
  * are identified by {@code _id} and shard key, because documents from two shards may share an {@code _id}.
  * Thread-safe.
  */
@@ -64,6 +63,9 @@ public final class MigrationWriter {
      * @param range the migrating range, which this shard does not own and which holds only this migration's documents
      */
     public record Target(Namespace namespace, UUID uuid, KeyRange range) {}
+
+    /** About the bytes that a proposal adds to each document, with three index entries. */
+    private static final int ENCODED_BYTES = 160;
 
     private final WriteParts parts;
 
@@ -120,13 +122,14 @@ public final class MigrationWriter {
     }
 
     /**
-     * Evaluates a batch while the previous one commits, and proposes it without waiting.
+     * Evaluates a batch while earlier ones commit, and proposes it without waiting.
      *
-     * @param settle waits for the previous batch, and throws if that failed
-     * @return empty if both batches contain the same {@code _id}; nothing was proposed, and the previous batch has committed
+     * @param earlier the batches that may not have committed
+     * @param awaitTurn waits until this batch may be proposed, and throws if an earlier one failed
+     * @return empty if an earlier batch contains an {@code _id} of this one; nothing was proposed
      */
     public Optional<Pending> submit(
-            Target target, List<Moved> changes, Optional<Pending> previous, Runnable settle, Operation operation) {
+            Target target, List<Moved> changes, List<Pending> earlier, Runnable awaitTurn, Operation operation) {
         parts.proposer().checkDisk();
         Term term = parts.terms().current();
         LockSet locks = term.locks().begin().collection(target.namespace(), false, operation);
@@ -136,14 +139,11 @@ public final class MigrationWriter {
             try (View view = parts.views().open()) {
                 incoming = evaluate(term, view, target, changes);
             }
-            incoming.changes.encodeAhead();
-            boolean overlaps = previous.filter(batch -> !Collections.disjoint(batch.ids, incoming.here.keySet()))
-                    .isPresent();
-            settle.run();
-            if (overlaps) {
+            if (earlier.stream().anyMatch(batch -> !Collections.disjoint(batch.ids, incoming.here.keySet()))) {
                 return Optional.empty();
             }
             incoming.lock(locks, operation);
+            awaitTurn.run();
             proposed = true;
             CompletableFuture<Fate> fate = parts.proposer().submit(locks, incoming.changes, operation);
             return Optional.of(new Pending(incoming.here.keySet(), () -> {
@@ -161,7 +161,14 @@ public final class MigrationWriter {
         Incoming incoming = new Incoming(term, view, target);
         try (KeyLookup _ = incoming.equalIds) {
             incoming.announce(changes);
-            changes.forEach(incoming::take);
+            incoming.changes.expect(changes.stream()
+                    .mapToInt(
+                            change -> ENCODED_BYTES + (change instanceof Moved.Put(var document) ? document.size() : 0))
+                    .sum());
+            for (Moved change : changes) {
+                incoming.take(change);
+                incoming.changes.encodeAhead();
+            }
         }
         return incoming;
     }
@@ -234,7 +241,7 @@ public final class MigrationWriter {
             for (boolean on = !vacant && equalIds.first(id.bytes()); on; on = equalIds.next()) {
                 RecordId record = equalIds.record();
                 if (present(record)
-                        .filter(document -> isLeftBehind(target, range, document))
+                        .filter(document -> OrphanDeleter.isOrphan(target, range, document))
                         .isPresent()) {
                     found.add(record);
                 }
@@ -246,9 +253,11 @@ public final class MigrationWriter {
             List<DocumentKeys> keys = parts.indexer().keys(target, document);
             KeyString id = keys.getFirst().keys().iterator().next();
             List<RecordId> equal = here.computeIfAbsent(id, this::find);
-            Optional<RecordId> had = equal.stream()
-                    .filter(each -> hasKeyOf(document, present(each).orElseThrow()))
-                    .findFirst();
+            Optional<RecordId> had = equal.isEmpty()
+                    ? Optional.empty()
+                    : equal.stream()
+                            .filter(each -> hasKeyOf(document, present(each).orElseThrow()))
+                            .findFirst();
             RecordId record = had.orElseGet(() -> term.nextRecord(target));
             touched.add(record);
             if (had.isPresent()) {
@@ -314,63 +323,5 @@ public final class MigrationWriter {
                     .distinct()
                     .forEachOrdered(id -> locks.document(target.ident(), id, Optional.empty(), operation));
         }
-    }
-
-    /**
-     * Deletes orphaned documents in a range. Skips those that are locked, owned, blocked or no longer in the range.
-     *
-     * @param seen the scanned collection; another of the same name is unaffected
-     * @param ids the records of one proposal
-     * @return a function that waits for the commit and returns the number deleted
-     */
-    public IntSupplier deleteUnowned(CollectionEntry seen, KeyRange range, List<RecordId> ids, Operation operation) {
-        LockSet locks = parts.terms().current().locks().begin().collection(seen.namespace(), false, operation);
-        boolean proposed = false;
-        try {
-            Optional<CollectionEntry> found =
-                    parts.views().catalog().find(seen.namespace()).filter(now -> now.ident() == seen.ident());
-            if (found.isEmpty()) {
-                return () -> 0;
-            }
-            CollectionEntry entry = found.get();
-            List<RecordId> locked = new ArrayList<>();
-            for (RecordId id : ids.stream().sorted().distinct().toList()) {
-                if (locks.tryDocument(entry.ident(), id, Optional.empty())) {
-                    locked.add(id);
-                }
-            }
-            ChangeList changes = parts.unseenWrites().changes();
-            try (View view = parts.views().open()) {
-                CollectionEntry now = view.catalog().byIdent(entry.ident()).orElseThrow();
-                for (RecordId id : locked) {
-                    view.document(now, id)
-                            .filter(document -> isLeftBehind(now, range, document))
-                            .ifPresent(document -> changes.delete(
-                                    now, id, document, parts.indexer().keys(now, document), false));
-                }
-            }
-            if (changes.isEmpty()) {
-                return () -> 0;
-            }
-            proposed = true;
-            CompletableFuture<Fate> fate = parts.proposer().submit(locks, changes, operation);
-            return () -> {
-                parts.proposer().await(locks, fate, changes, operation);
-                return changes.records();
-            };
-        } finally {
-            if (!proposed) {
-                locks.close();
-            }
-        }
-    }
-
-    private static boolean isLeftBehind(CollectionEntry entry, KeyRange range, RawDocument document) {
-        return entry.ownership()
-                .filter(ownership -> {
-                    byte[] key = ownership.key().keyOf(document);
-                    return range.contains(key) && !ownership.owns(key);
-                })
-                .isPresent();
     }
 }

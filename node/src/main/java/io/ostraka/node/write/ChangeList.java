@@ -453,8 +453,21 @@ public final class ChangeList {
 
     /** Encodes the changes so far, so that a writer can do it while its previous proposal commits. */
     public void encodeAhead() {
-        draft = Optional.of(new ProposalCodec.Draft(changes));
+        if (draft.isPresent()) {
+            draft.get().add(changes.subList(drafted, changes.size()));
+        } else {
+            draft = Optional.of(new ProposalCodec.Draft(changes));
+        }
         drafted = changes.size();
+    }
+
+    /**
+     * Sizes the buffer for repeated calls of {@link #encodeAhead}. A large proposal is encoded fastest document by
+     * document, while its changes are in the processor's cache.
+     */
+    public void expect(int encodedBytes) {
+        Check.that(draft.isEmpty(), "the size is given before anything is encoded");
+        draft = Optional.of(new ProposalCodec.Draft(encodedBytes));
     }
 
     /** Returns the encoded proposal. */

@@ -157,15 +157,17 @@ class OwnershipTest {
     }
 
     @Test
-    void aDocumentInTwoConsecutiveBatchesIsNotProposedTwice() {
+    void aDocumentOfAPendingBatchIsNotProposedAgain() {
         MigrationWriter mover = test.member().mover();
         List<Moved> batch = List.of(new Moved.Put(document("{_id: 2, x: 150}")));
-        Optional<MigrationWriter.Pending> first =
-                mover.submit(into(100, 200), batch, Optional.empty(), () -> {}, test.operation());
-        Runnable settle =
-                () -> assertThat(first.orElseThrow().await().documents()).isOne();
-        assertThat(mover.submit(into(100, 200), batch, first, settle, test.operation()))
+        List<MigrationWriter.Pending> pending = new ArrayList<>();
+        for (List<Moved> each : List.of(batch, List.<Moved>of(new Moved.Put(document("{_id: 3, x: 151}"))))) {
+            pending.add(mover.submit(into(100, 200), each, pending, () -> {}, test.operation())
+                    .orElseThrow());
+        }
+        assertThat(mover.submit(into(100, 200), batch, pending, () -> {}, test.operation()))
                 .isEmpty();
+        pending.forEach(each -> assertThat(each.await().documents()).isOne());
         assertThat(mover.apply(into(100, 200), batch, List.of(), test.operation())
                         .documents())
                 .isZero();
@@ -385,8 +387,9 @@ class OwnershipTest {
         }
         assertThat(seen).hasSize(4);
         assertThat(test.member()
-                        .mover()
-                        .deleteUnowned(test.member().views().catalog().get(USERS), range(0, 10), seen, test.operation())
+                        .orphanDeleter()
+                        .delete(test.member().views().catalog().get(USERS), range(0, 10), seen, test.operation())
+                        .commit()
                         .getAsInt())
                 .isEqualTo(2);
         assertThat(totals().documents()).isEqualTo(2);

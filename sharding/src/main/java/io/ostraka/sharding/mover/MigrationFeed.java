@@ -56,7 +56,7 @@ final class MigrationFeed {
         donation.pull().heard(parts.clock().nanos());
         boolean busy = parts.load().isBusy();
         int size = parts.limits().pageBytes(busy);
-        RawBuilder reply = new RawBuilder(size + 4096).openArray("docs");
+        RawBuilder reply = new RawBuilder(size + size / 16 + 4096).openArray("docs");
         byte[][] last = new byte[1][];
         boolean done;
         try (View view = parts.views().open()) {
@@ -77,7 +77,7 @@ final class MigrationFeed {
         if (last[0] != null) {
             reply.put("after", new BsonBinary(last[0]));
         }
-        return reply.build();
+        return reply.buildShortLived();
     }
 
     /** Walks by the key; a capped collection, which moves as a whole, in the order in which its documents came. */

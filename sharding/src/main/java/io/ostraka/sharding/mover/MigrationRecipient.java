@@ -33,7 +33,9 @@ import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.state.MigrationRecipientState;
 import io.ostraka.sharding.stats.ShardCount;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -83,7 +85,7 @@ final class MigrationRecipient {
     /** A batch that is committing while the next one is evaluated, and the position after it. */
     private record InFlight(MigrationWriter.Pending batch, BsonDocument row) {}
 
-    private Optional<InFlight> inFlight = Optional.empty();
+    private final Deque<InFlight> inFlight = new ArrayDeque<>();
     private int batchesSinceStored;
 
     /** When everything was here, or -1. */
@@ -268,7 +270,7 @@ final class MigrationRecipient {
         try {
             do {
                 page();
-            } while (inFlight.isPresent() && !stopped);
+            } while (!inFlight.isEmpty() && !stopped);
         } catch (RuntimeException e) {
             ahead = Optional.empty();
             throw e;
@@ -278,9 +280,22 @@ final class MigrationRecipient {
     }
 
     private void settle() {
-        Optional<InFlight> previous = inFlight;
-        inFlight = Optional.empty();
-        previous.ifPresent(each -> applied(each.batch().await(), each.row()));
+        settleAllBut(0);
+    }
+
+    /** Waits for the oldest batches. If one fails, the later ones count as written but are cloned again. */
+    private void settleAllBut(int remaining) {
+        try {
+            while (inFlight.size() > remaining) {
+                InFlight oldest = inFlight.removeFirst();
+                applied(oldest.batch().await(), oldest.row());
+            }
+        } catch (CommandException e) {
+            while (!inFlight.isEmpty()) {
+                applied(inFlight.removeFirst().batch().await(), row);
+            }
+            throw e;
+        }
     }
 
     /** Applies a page while the donor makes the next one; one after the other, with rests, where clients are served. */
@@ -289,7 +304,7 @@ final class MigrationRecipient {
         RawDocument reply = next();
         boolean busy = reply.get("busy").asBoolean().getValue() || parts.load().isBusy();
         BsonDocument next = MigrationRecipientState.PULLING.applyTo(
-                inFlight.map(InFlight::row).orElse(row));
+                inFlight.isEmpty() ? row : inFlight.getLast().row());
         if (reply.find("after") != null) {
             next.put("after", reply.get("after"));
         }
@@ -314,9 +329,16 @@ final class MigrationRecipient {
     }
 
     private boolean submit(List<MigrationWriter.Moved> changes, BsonDocument next) {
+        // One batch waits behind the one that commits. In a capped collection it could overtake a refused one.
+        int queued = request.options.containsKey("capped") ? 0 : 1;
         Optional<MigrationWriter.Pending> batch = new MigrationWriter(parts.writes())
-                .submit(target(), changes, inFlight.map(InFlight::batch), this::settle, parts.operation("receive"));
-        inFlight = batch.map(each -> new InFlight(each, next));
+                .submit(
+                        target(),
+                        changes,
+                        inFlight.stream().map(InFlight::batch).toList(),
+                        () -> settleAllBut(queued),
+                        parts.operation("receive"));
+        batch.ifPresent(each -> inFlight.addLast(new InFlight(each, next)));
         return batch.isPresent();
     }
 

@@ -8,8 +8,9 @@ import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.migration.MigrationWriter;
+import io.ostraka.node.migration.OrphanDeleter;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
@@ -45,11 +45,10 @@ public final class RangeDeleter implements AutoCloseable {
     /** Without clients, larger batches share a disk sync. */
     private static final int IDLE_BATCH_FACTOR = 25;
 
-    private static final long BATCH_BYTES = 4 << 20;
     private static final long CALL_MILLIS = 60_000;
 
     private final Views views;
-    private final MigrationWriter migrationWriter;
+    private final OrphanDeleter orphans;
     private final AtomicWrite atomicWrite;
     private final Clock clock;
     private final Limits limits;
@@ -61,14 +60,14 @@ public final class RangeDeleter implements AutoCloseable {
 
     public RangeDeleter(
             Views views,
-            MigrationWriter migrationWriter,
+            OrphanDeleter orphans,
             AtomicWrite atomicWrite,
             Clock clock,
             Limits limits,
             ShardCounters counters,
             ClientLoad load) {
         this.views = views;
-        this.migrationWriter = migrationWriter;
+        this.orphans = orphans;
         this.atomicWrite = atomicWrite;
         this.counters = counters;
         this.load = load;
@@ -168,13 +167,19 @@ public final class RangeDeleter implements AutoCloseable {
                 long began = clock.nanos();
                 Batch batch = batch(row, after);
                 BooleanSupplier previous = inFlight;
-                inFlight = delete(row, batch);
+                OrphanDeleter.Deletion deletion = delete(row, batch);
+                inFlight = () -> await(deletion);
                 skipped |= !previous.getAsBoolean() || batch.over;
-                after = batch.last;
-                more = batch.last.isPresent();
-                if (restful && !cleaning.hasQueuedThreads() && load.isBusy()) {
+                boolean partial = deletion.examined() < batch.ids.size();
+                after = partial ? Optional.of(batch.entries.get(deletion.examined() - 1)) : batch.last;
+                more = after.isPresent();
+                boolean rest = restful && !cleaning.hasQueuedThreads() && load.isBusy();
+                // A partial deletion holds the locks of the next batch.
+                if (rest || partial) {
                     skipped |= !inFlight.getAsBoolean();
                     inFlight = () -> true;
+                }
+                if (rest) {
                     load.rest(began);
                 }
             }
@@ -188,13 +193,17 @@ public final class RangeDeleter implements AutoCloseable {
 
     /**
      * @param collection whose documents they are, by the name it has now
-     * @param bytes of the documents
+     * @param entries the index entry of each record
      * @param over whether nothing is to be deleted there any more, or not now
      */
     private record Batch(
-            Optional<CollectionEntry> collection, List<RecordId> ids, long bytes, Optional<byte[]> last, boolean over) {
-        static final Batch NONE = new Batch(Optional.empty(), List.of(), 0, Optional.empty(), false);
-        static final Batch OVER = new Batch(Optional.empty(), List.of(), 0, Optional.empty(), true);
+            Optional<CollectionEntry> collection,
+            List<RecordId> ids,
+            List<byte[]> entries,
+            Optional<byte[]> last,
+            boolean over) {
+        static final Batch NONE = new Batch(Optional.empty(), List.of(), List.of(), Optional.empty(), false);
+        static final Batch OVER = new Batch(Optional.empty(), List.of(), List.of(), Optional.empty(), true);
     }
 
     /**
@@ -223,38 +232,48 @@ public final class RangeDeleter implements AutoCloseable {
             List<RecordId> ids = new ArrayList<>();
             byte[][] last = new byte[1][];
             int[] seen = {0};
-            long[] bytes = {0};
+            List<byte[]> entries = new ArrayList<>();
+            boolean partlyOwned = ownership.get().owned().overlaps(MoveRows.range(row));
             Operation looking = operation();
-            int most = load.isBusy() ? limits.batch : IDLE_BATCH_FACTOR * limits.batch;
+            int most = batchSize(view.totals(entry.get()));
             boolean done = index.get().walk(view, MoveRows.range(row), after, (key, id) -> {
                 looking.checkAlive();
                 last[0] = key;
-                index.get()
-                        .document(view, id)
-                        .filter(document -> !View.owns(entry.get(), document))
-                        .ifPresent(document -> {
-                            ids.add(id);
-                            bytes[0] += document.size();
-                        });
-                return ids.size() < most && bytes[0] < BATCH_BYTES && ++seen[0] < 100 * limits.batch;
+                if (!partlyOwned
+                        || index.get()
+                                .document(view, id)
+                                .filter(document -> !View.owns(entry.get(), document))
+                                .isPresent()) {
+                    ids.add(id);
+                    entries.add(key);
+                }
+                return ids.size() < most && ++seen[0] < 100 * limits.batch;
             });
-            return new Batch(entry, ids, bytes[0], done ? Optional.empty() : Optional.ofNullable(last[0]), false);
+            return new Batch(entry, ids, entries, done ? Optional.empty() : Optional.ofNullable(last[0]), false);
         }
     }
 
-    /** Starts a deletion. The result waits for it, and tells whether it deleted the whole batch. */
-    private BooleanSupplier delete(BsonDocument row, Batch batch) {
-        if (batch.ids.isEmpty()) {
-            return () -> true;
-        }
-        IntSupplier commit = migrationWriter.deleteUnowned(
-                batch.collection.orElseThrow(), MoveRows.range(row), batch.ids, operation());
-        return () -> {
-            int deleted = commit.getAsInt();
-            counters.add(ShardCount.DOCUMENTS_DELETED, deleted);
-            counters.add(ShardCount.BYTES_DELETED, batch.bytes * deleted / batch.ids.size());
-            return deleted == batch.ids.size();
-        };
+    /** Returns a number of documents that rarely exceeds the size of one deletion. */
+    private int batchSize(Totals totals) {
+        long mean = Math.max(1, totals.bytes() / Math.max(1, totals.documents()));
+        return Math.clamp(
+                OrphanDeleter.BATCH_BYTES / 2 / mean,
+                1,
+                load.isBusy() ? limits.batch : IDLE_BATCH_FACTOR * limits.batch);
+    }
+
+    private OrphanDeleter.Deletion delete(BsonDocument row, Batch batch) {
+        return batch.ids.isEmpty()
+                ? new OrphanDeleter.Deletion(0, 0, () -> 0)
+                : orphans.delete(batch.collection.orElseThrow(), MoveRows.range(row), batch.ids, operation());
+    }
+
+    /** Waits for a deletion, and returns whether it skipped nothing. */
+    private boolean await(OrphanDeleter.Deletion deletion) {
+        int deleted = deletion.commit().getAsInt();
+        counters.add(ShardCount.DOCUMENTS_DELETED, deleted);
+        counters.add(ShardCount.BYTES_DELETED, deletion.bytes());
+        return deleted == deletion.examined();
     }
 
     private void forget(BsonDocument row) {

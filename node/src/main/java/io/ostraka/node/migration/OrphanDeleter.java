@@ -1,0 +1,108 @@
+package io.ostraka.node.migration;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.KeyRange;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.WriteParts;
+import io.ostraka.replication.Fate;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/** Deletes the documents that a shard stores but does not own. Thread-safe. */
+@NullMarked
+public final class OrphanDeleter {
+    /** A deletion ends after this many bytes of documents. */
+    public static final long BATCH_BYTES = 4 << 20;
+
+    /** About the bytes of a deletion in a proposal, with two index entries. */
+    private static final int ENCODED_BYTES = 128;
+
+    /**
+     * A proposed deletion.
+     *
+     * @param examined the number of leading records that it covers
+     * @param bytes the size of the documents that it deletes
+     * @param commit waits for the commit and returns the number deleted
+     */
+    public record Deletion(int examined, long bytes, IntSupplier commit) {}
+
+    private final WriteParts parts;
+
+    public OrphanDeleter(WriteParts parts) {
+        this.parts = parts;
+    }
+
+    /**
+     * Deletes orphans in one proposal. Skips documents that are locked, owned or outside the range. All given records
+     * stay locked until it commits.
+     *
+     * @param seen the scanned collection; another of the same name is unaffected
+     * @param ids distinct records
+     */
+    public Deletion delete(CollectionEntry seen, KeyRange range, List<RecordId> ids, Operation operation) {
+        LockSet locks = parts.terms().current().locks().begin().collection(seen.namespace(), false, operation);
+        boolean proposed = false;
+        try {
+            if (parts.views()
+                    .catalog()
+                    .find(seen.namespace())
+                    .filter(now -> now.ident() == seen.ident())
+                    .isEmpty()) {
+                return new Deletion(ids.size(), 0, () -> 0);
+            }
+            // The order does not matter, because no lock is waited for.
+            BitSet locked = new BitSet(ids.size());
+            for (int i = 0; i < ids.size(); i++) {
+                locked.set(i, locks.tryDocument(seen.ident(), ids.get(i), Optional.empty()));
+            }
+            ChangeList changes = parts.unseenWrites().changes();
+            changes.expect(ids.size() * ENCODED_BYTES);
+            int examined = 0;
+            long bytes = 0;
+            try (View view = parts.views().open()) {
+                CollectionEntry now = view.catalog().byIdent(seen.ident()).orElseThrow();
+                for (; examined < ids.size() && bytes < BATCH_BYTES; examined++) {
+                    RecordId id = ids.get(examined);
+                    RawDocument document =
+                            locked.get(examined) ? view.document(now, id).orElse(null) : null;
+                    if (document != null && isOrphan(now, range, document)) {
+                        changes.delete(now, id, document, parts.indexer().keys(now, document), false);
+                        changes.encodeAhead();
+                        bytes += document.size();
+                    }
+                }
+            }
+            if (changes.isEmpty()) {
+                return new Deletion(examined, 0, () -> 0);
+            }
+            proposed = true;
+            CompletableFuture<Fate> fate = parts.proposer().submit(locks, changes, operation);
+            return new Deletion(examined, bytes, () -> {
+                parts.proposer().await(locks, fate, changes, operation);
+                return changes.records();
+            });
+        } finally {
+            if (!proposed) {
+                locks.close();
+            }
+        }
+    }
+
+    static boolean isOrphan(CollectionEntry entry, KeyRange range, RawDocument document) {
+        return entry.ownership()
+                .filter(ownership -> {
+                    byte[] key = ownership.key().keyOf(document);
+                    return range.contains(key) && !ownership.owns(key);
+                })
+                .isPresent();
+    }
+}
