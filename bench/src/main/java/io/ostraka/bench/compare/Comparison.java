@@ -136,6 +136,7 @@ final class Comparison {
             on.admin("{shardCollection: 'bench.orders', key: {_id: 1}}");
             on.orders().createIndex(new Document("customer", 1));
             var _ = fill(on, "orders", size, id -> Orders.order(id, size));
+            on.processes().awaitIdle();
         }
         for (int move = 1; move <= 6; move++) {
             command(
@@ -158,10 +159,15 @@ final class Comparison {
     }
 
     private void command(String name, String command) {
+        report(name, time(ours, command), time(theirs, command));
+    }
+
+    /** Times a command. Its checkpoints and compactions then finish, so that they do not slow the other side. */
+    private static long time(Deployment on, String command) {
         long start = System.nanoTime();
-        ours.admin(command);
-        long middle = System.nanoTime();
-        theirs.admin(command);
-        report(name, middle - start, System.nanoTime() - middle);
+        on.admin(command);
+        long nanos = System.nanoTime() - start;
+        on.processes().awaitIdle();
+        return nanos;
     }
 }
