@@ -35,6 +35,8 @@ public final class OrphanDeleter {
      */
     public record Deletion(int examined, long bytes, IntSupplier commit) {}
 
+    private record Examined(int records, long bytes) {}
+
     private final WriteParts parts;
 
     public OrphanDeleter(WriteParts parts) {
@@ -59,34 +61,20 @@ public final class OrphanDeleter {
                     .isEmpty()) {
                 return new Deletion(ids.size(), 0, () -> 0);
             }
-            // The order does not matter, because no lock is waited for.
-            BitSet locked = new BitSet(ids.size());
-            for (int i = 0; i < ids.size(); i++) {
-                locked.set(i, locks.tryDocument(seen.ident(), ids.get(i), Optional.empty()));
-            }
+            BitSet locked = tryLock(locks, seen, ids);
             ChangeList changes = parts.unseenWrites().changes();
             changes.expect(ids.size() * ENCODED_BYTES);
-            int examined = 0;
-            long bytes = 0;
+            Examined examined;
             try (View view = parts.views().open()) {
-                CollectionEntry now = view.catalog().byIdent(seen.ident()).orElseThrow();
-                for (; examined < ids.size() && bytes < BATCH_BYTES; examined++) {
-                    RecordId id = ids.get(examined);
-                    RawDocument document =
-                            locked.get(examined) ? view.document(now, id).orElse(null) : null;
-                    if (document != null && isOrphan(now, range, document)) {
-                        changes.delete(now, id, document, parts.indexer().keys(now, document), false);
-                        changes.encodeAhead();
-                        bytes += document.size();
-                    }
-                }
+                examined =
+                        evaluate(view, view.catalog().byIdent(seen.ident()).orElseThrow(), range, ids, locked, changes);
             }
             if (changes.isEmpty()) {
-                return new Deletion(examined, 0, () -> 0);
+                return new Deletion(examined.records(), 0, () -> 0);
             }
             proposed = true;
             CompletableFuture<Fate> fate = parts.proposer().submit(locks, changes, operation);
-            return new Deletion(examined, bytes, () -> {
+            return new Deletion(examined.records(), examined.bytes(), () -> {
                 parts.proposer().await(locks, fate, changes, operation);
                 return changes.records();
             });
@@ -95,6 +83,37 @@ public final class OrphanDeleter {
                 locks.close();
             }
         }
+    }
+
+    /** Returns the positions of the records that it has locked. Their order does not matter, because it never waits. */
+    private static BitSet tryLock(LockSet locks, CollectionEntry collection, List<RecordId> ids) {
+        BitSet locked = new BitSet(ids.size());
+        for (int i = 0; i < ids.size(); i++) {
+            locked.set(i, locks.tryDocument(collection.ident(), ids.get(i), Optional.empty()));
+        }
+        return locked;
+    }
+
+    private Examined evaluate(
+            View view,
+            CollectionEntry collection,
+            KeyRange range,
+            List<RecordId> ids,
+            BitSet locked,
+            ChangeList changes) {
+        int records = 0;
+        long bytes = 0;
+        for (; records < ids.size() && bytes < BATCH_BYTES; records++) {
+            RecordId id = ids.get(records);
+            RawDocument document =
+                    locked.get(records) ? view.document(collection, id).orElse(null) : null;
+            if (document != null && isOrphan(collection, range, document)) {
+                changes.delete(collection, id, document, parts.indexer().keys(collection, document), false);
+                changes.encodeAhead();
+                bytes += document.size();
+            }
+        }
+        return new Examined(records, bytes);
     }
 
     static boolean isOrphan(CollectionEntry entry, KeyRange range, RawDocument document) {

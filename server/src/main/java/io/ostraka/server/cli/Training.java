@@ -77,6 +77,7 @@ final class Training {
                     TrainingWorkload.addShard(router.address(), shard + "/" + members.start(shard, 1, "--shardsvr"));
                 }
                 Map<String, String> errors = TrainingWorkload.run(router.address(), primaries, proceed);
+                errors.putAll(TrainingWorkload.runIdleMigrations(router.address()));
                 // The members' cache also starts `ostraka cluster`, which needs the classes of an embedded router.
                 errors.putAll(TrainingWorkload.run(embedded, List.of(), round -> round <= EMBEDDED_ROUNDS));
                 return errors;

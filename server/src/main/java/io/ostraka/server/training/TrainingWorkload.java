@@ -28,7 +28,7 @@ public final class TrainingWorkload {
     private static final int DIRECT_CLIENTS = 2;
     private static final int TRANSACTION_EVERY = 50;
     private static final int MAINTENANCE_EVERY = 200;
-    private static final int IDLE_MIGRATIONS = 4;
+    private static final int IDLE_MIGRATIONS = 30;
     private static final List<String> ROUTED = List.of("plain", "byId", "byId", "byAccount", "byAccount");
     private static final List<String> DIRECT = List.of("plain");
     private static final BsonDocument TRANSFER =
@@ -51,6 +51,17 @@ public final class TrainingWorkload {
         workload.start(router, ROUTED, ROUTER_CLIENTS, proceed, clients);
         primaries.forEach(primary -> workload.start(primary, DIRECT, DIRECT_CLIENTS, proceed, clients));
         clients.forEach(CompletableFuture::join);
+        return workload.errors;
+    }
+
+    /** Migrates a chunk of {@link #run} between idle shards, which use large, pipelined batches. Returns the errors. */
+    public static Map<String, String> runIdleMigrations(String router) throws IOException {
+        TrainingWorkload workload = new TrainingWorkload();
+        try (TrainingConnection connection = new TrainingConnection(router, new UUID(2, 2))) {
+            for (int turn = 0; turn < IDLE_MIGRATIONS; turn++) {
+                workload.migrate(connection, turn);
+            }
+        }
         return workload.errors;
     }
 
@@ -146,10 +157,6 @@ public final class TrainingWorkload {
                             .append(
                                     "documents",
                                     TrainingRequests.array(TrainingRequests.DOCUMENTS, requests::document)));
-        }
-        // Shards without clients migrate in large, pipelined batches.
-        for (int turn = 1; collections.equals(ROUTED) && turn <= IDLE_MIGRATIONS; turn++) {
-            migrate(connection, turn);
         }
         send(
                 connection,
