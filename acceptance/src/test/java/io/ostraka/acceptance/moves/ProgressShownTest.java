@@ -63,6 +63,7 @@ class ProgressShownTest {
             // Who hands the range over waits for this one, so the move can be looked at.
             session.startTransaction();
             things.updateOne(session, Filters.eq("_id", 1), Updates.inc("n", 1));
+            things.deleteMany(session, Filters.in("_id", 2, 3));
             CompletableFuture<Document> moving = CompletableFuture.supplyAsync(
                     () -> admin.run("{moveChunk: 'shown.things', find: {_id: 1}, to: 'shard1'}"), threads);
             AtomicReference<Document> seen = new AtomicReference<>();
@@ -79,9 +80,14 @@ class ProgressShownTest {
                     .containsEntry("documentsCopied", 100L)
                     .containsEntry("remainingOperationTimeEstimatedSecs", 0L);
             assertThat(row.get("command", Document.class)).containsEntry("toShard", "shard1");
-            session.abortTransaction();
+            session.commitTransaction();
             moving.join();
 
+            // The deletions in the catch-up must not lower the counts.
+            for (String count :
+                    List.of("countDocsClonedOnCatchUpOnRecipient", "countBytesClonedOnCatchUpOnRecipient")) {
+                assertThat(statistics(recipient).getLong(count)).as(count).isGreaterThan(took.getLong(count));
+            }
             Document given = statistics(donor);
             for (String count : List.of("countDonorMoveChunkStarted", "countDonorMoveChunkCommitted")) {
                 assertThat(given.getLong(count)).as(count).isGreaterThan(gave.getLong(count));

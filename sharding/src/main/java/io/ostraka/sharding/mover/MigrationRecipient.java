@@ -321,6 +321,7 @@ final class MigrationRecipient {
             apply(changes, next);
             batchesSinceStored = 0;
         }
+        count(changes, ShardCount.DOCUMENTS_CLONED, ShardCount.BYTES_CLONED);
         // Only now: if this page was not applied, it is what must be asked for next.
         ahead = coming;
         if (busy) {
@@ -398,6 +399,7 @@ final class MigrationRecipient {
             BsonDocument next = MigrationRecipientState.PULLING.applyTo(row);
             next.put("upTo", new BsonInt64(upTo));
             apply(changes, next);
+            count(changes, ShardCount.DOCUMENTS_FOLLOWED, ShardCount.BYTES_FOLLOWED);
         } else {
             // A place without changes need not be stored: following it again gives the same.
             row.put("upTo", new BsonInt64(upTo));
@@ -418,12 +420,22 @@ final class MigrationRecipient {
     }
 
     private void applied(DocumentSum written, BsonDocument next) {
-        boolean follows = row.getBoolean("cloned").getValue();
-        parts.counters()
-                .add(follows ? ShardCount.DOCUMENTS_FOLLOWED : ShardCount.DOCUMENTS_CLONED, written.documents());
-        parts.counters().add(follows ? ShardCount.BYTES_FOLLOWED : ShardCount.BYTES_CLONED, written.bytes());
         documents = documents.plus(written);
         row = next;
+    }
+
+    /** Counts received documents. Deletions do not lower the statistics. */
+    private void count(List<MigrationWriter.Moved> changes, ShardCount documentCount, ShardCount byteCount) {
+        long received = 0;
+        long bytes = 0;
+        for (MigrationWriter.Moved change : changes) {
+            if (change instanceof MigrationWriter.Moved.Put(var document)) {
+                received++;
+                bytes += document.size();
+            }
+        }
+        parts.counters().add(documentCount, received);
+        parts.counters().add(byteCount, bytes);
     }
 
     /** Everything is here and writers are blocked: from now on the donor may hand over. */
