@@ -88,6 +88,8 @@ class ProgressShownTest {
                     List.of("countDocsClonedOnCatchUpOnRecipient", "countBytesClonedOnCatchUpOnRecipient")) {
                 assertThat(statistics(recipient).getLong(count)).as(count).isGreaterThan(took.getLong(count));
             }
+            assertThat(statistics(recipient).getLong("countDocsClonedOnCatchUpOnRecipient"))
+                    .isGreaterThanOrEqualTo(took.getLong("countDocsClonedOnCatchUpOnRecipient") + 3);
             Document given = statistics(donor);
             for (String count : List.of("countDonorMoveChunkStarted", "countDonorMoveChunkCommitted")) {
                 assertThat(given.getLong(count)).as(count).isGreaterThan(gave.getLong(count));

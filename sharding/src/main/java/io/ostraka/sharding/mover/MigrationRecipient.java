@@ -424,17 +424,15 @@ final class MigrationRecipient {
         row = next;
     }
 
-    /** Counts received documents. Deletions do not lower the statistics. */
+    /** Counts received changes. As in MongoDB, a deletion counts as a document. */
     private void count(List<MigrationWriter.Moved> changes, ShardCount documentCount, ShardCount byteCount) {
-        long received = 0;
         long bytes = 0;
         for (MigrationWriter.Moved change : changes) {
             if (change instanceof MigrationWriter.Moved.Put(var document)) {
-                received++;
                 bytes += document.size();
             }
         }
-        parts.counters().add(documentCount, received);
+        parts.counters().add(documentCount, changes.size());
         parts.counters().add(byteCount, bytes);
     }
 
