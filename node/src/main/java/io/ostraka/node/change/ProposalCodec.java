@@ -48,6 +48,11 @@ public final class ProposalCodec {
             sink.eight(0);
         }
 
+        /** Returns the part of a record's size that counts towards the expected bytes. */
+        public static int bufferedBytes(RawDocument record) {
+            return ProposalSink.bufferedBytes(record);
+        }
+
         public byte[] finish(long reading, List<Change> last) {
             add(last);
             return ByteBuffer.wrap(sink.toByteArray()).putLong(1, reading).array();
@@ -70,7 +75,7 @@ public final class ProposalCodec {
         int size = 320;
         for (Change change : changes) {
             size += switch (change) {
-                case Change.PutRecord put -> put.document().size() + 32;
+                case Change.PutRecord put -> ProposalSink.bufferedBytes(put.document()) + 32;
                 case Change.PutStamped put -> put.document().size() + 32;
                 case Change.Row row ->
                     row.header().size() + row.before().map(RawDocument::size).orElse(0) + 16;
@@ -97,7 +102,7 @@ public final class ProposalCodec {
                 sink.raw(PUT_RECORD);
                 sink.number(collection);
                 sink.bytes(id.toByteArray());
-                sink.document(document);
+                sink.defer(document);
             }
             case Change.PutStamped(var collection, var id, var document) -> {
                 sink.raw(PUT_STAMPED);

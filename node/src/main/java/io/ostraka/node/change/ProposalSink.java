@@ -1,13 +1,23 @@
 package io.ostraka.node.change;
 
 import io.ostraka.core.bson.RawDocument;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /** Bytes being written, in the forms of the package page. One thread. */
 final class ProposalSink {
+    /** Smaller documents are cheaper to copy twice than to remember. */
+    private static final int DEFERRED_BYTES = 256;
+
+    private record Deferred(int offset, RawDocument document) {}
+
+    private final List<Deferred> deferred = new ArrayList<>();
     private byte[] bytes;
     private int length;
+    private int deferredBytes;
 
     ProposalSink(int expected) {
         bytes = new byte[expected];
@@ -54,6 +64,21 @@ final class ProposalSink {
         append(document.array(), document.offset(), document.size());
     }
 
+    /** Adds a document that is copied only by {@link #toByteArray}, unless it is small. */
+    void defer(RawDocument document) {
+        if (document.size() < DEFERRED_BYTES) {
+            document(document);
+        } else {
+            deferred.add(new Deferred(length, document));
+            deferredBytes = Math.addExact(deferredBytes, document.size());
+        }
+    }
+
+    /** Returns the buffer space that {@link #defer} needs. */
+    static int bufferedBytes(RawDocument document) {
+        return document.size() < DEFERRED_BYTES ? document.size() : 0;
+    }
+
     void optional(Optional<RawDocument> document) {
         raw((byte) (document.isPresent() ? 1 : 0));
         document.ifPresent(this::document);
@@ -66,14 +91,24 @@ final class ProposalSink {
     }
 
     byte[] toByteArray() {
-        return bytes.length == length ? bytes : Arrays.copyOf(bytes, length);
+        if (deferred.isEmpty()) {
+            return bytes.length == length ? bytes : Arrays.copyOf(bytes, length);
+        }
+        ByteBuffer all = ByteBuffer.allocate(Math.addExact(length, deferredBytes));
+        int from = 0;
+        for (Deferred each : deferred) {
+            RawDocument document = each.document();
+            all.put(bytes, from, each.offset() - from).put(document.array(), document.offset(), document.size());
+            from = each.offset();
+        }
+        return all.put(bytes, from, length - from).array();
     }
 
     int size() {
         return length;
     }
 
-    /** Returns the buffer, which may be longer than {@link #size}. */
+    /** Returns the buffer, which may be longer than {@link #size}. Both omit deferred documents. */
     byte[] array() {
         return bytes;
     }

@@ -11,6 +11,7 @@ import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
+import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.Lookup;
@@ -162,8 +163,10 @@ public final class MigrationWriter {
         try (KeyLookup _ = incoming.equalIds) {
             incoming.announce(changes);
             incoming.changes.expect(changes.stream()
-                    .mapToInt(
-                            change -> ENCODED_BYTES + (change instanceof Moved.Put(var document) ? document.size() : 0))
+                    .mapToInt(change -> ENCODED_BYTES
+                            + (change instanceof Moved.Put(var document)
+                                    ? ProposalCodec.Draft.bufferedBytes(document)
+                                    : 0))
                     .sum());
             for (Moved change : changes) {
                 incoming.take(change);

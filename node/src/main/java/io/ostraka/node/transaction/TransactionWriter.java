@@ -102,7 +102,7 @@ public final class TransactionWriter {
     }
 
     private RawDocument insert(CollectionEntry collection, RawDocument given) {
-        RawDocument document = parts.prepare(collection, given);
+        RawDocument document = parts.prepare(collection, given).compact();
         parts.validators().check(collection, document);
         List<DocumentKeys> keys = parts.indexer().keys(collection, document);
         Optional<byte[]> shardKey = DocumentOwnership.shardKey(collection, document);
@@ -299,7 +299,7 @@ public final class TransactionWriter {
             return EditOutcome.NOTHING;
         }
         CollectionEntry entry = writable(namespace);
-        RawDocument document = parts.prepare(entry, upsert.get().get());
+        RawDocument document = parts.prepare(entry, upsert.get().get()).compact();
         if (!relocates(entry, document)) {
             return new EditOutcome(insert(entry, document));
         }

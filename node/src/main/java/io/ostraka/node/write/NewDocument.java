@@ -38,7 +38,7 @@ public final class NewDocument {
         }
         boolean idFirst = cursor.next() && cursor.nameEquals("_id");
         if (idFirst && !hasEmptyTimestamp(document)) {
-            return document.compact();
+            return document;
         }
         RawBuilder builder = new RawBuilder(document.size() + 24);
         if (id == null) {

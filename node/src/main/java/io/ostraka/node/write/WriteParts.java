@@ -95,7 +95,7 @@ public record WriteParts(
                 true);
     }
 
-    /** A client's document as it is stored. */
+    /** Returns a client's document as it is stored. It may share the request's array. */
     public RawDocument prepare(CollectionEntry collection, RawDocument document) {
         return NewDocument.prepare(
                 Buckets.normalize(collection, document), ids, keepsTimestamps ? () -> 0 : proposer::reading);
