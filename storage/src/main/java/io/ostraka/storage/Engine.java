@@ -18,6 +18,8 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Range;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
@@ -49,7 +51,9 @@ public final class Engine implements AutoCloseable {
 
     private final Path folder;
     private final StorageResources resources;
-    private volatile WriteOptions writeOptions;
+    private final WriteOptions synced = new WriteOptions().setSync(true);
+    private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
+    private volatile Journal journal;
     private volatile StoreHandles opened;
     private final Set<ReadView> views = ConcurrentHashMap.newKeySet();
     // Readers of this lock use the database; its writers close or replace it.
@@ -66,11 +70,7 @@ public final class Engine implements AutoCloseable {
         this.resources = resources;
         this.opened = opened;
         idle = new IdleWalks(resources.limits().memtableBytes(), this::closeIdle);
-        writeOptions = writeOptions(journal);
-    }
-
-    private static WriteOptions writeOptions(Journal journal) {
-        return new WriteOptions().setSync(journal == Journal.SYNCED).setDisableWAL(journal != Journal.SYNCED);
+        this.journal = journal;
     }
 
     /** Opens the database in a folder, made if it is not there. The folder is the caller's alone. */
@@ -103,12 +103,22 @@ public final class Engine implements AutoCloseable {
             if (journal == Journal.ELSEWHERE) {
                 flush();
             }
-            WriteOptions before = writeOptions;
-            writeOptions = writeOptions(journal);
-            before.close();
+            this.journal = journal;
         } finally {
             use.writeLock().unlock();
         }
+    }
+
+    public Journal journal() {
+        return journal;
+    }
+
+    Path folder() {
+        return folder;
+    }
+
+    StorageLimits limits() {
+        return resources.limits();
     }
 
     /**
@@ -145,10 +155,25 @@ public final class Engine implements AutoCloseable {
      * @return {@link ReadView#sequence} of a view that sees it and nothing later, if nobody else writes meanwhile
      */
     public long write(Batch batch) {
+        return write(batch, false, () -> {});
+    }
+
+    /**
+     * Writes a batch that a {@link JournalWriter} records, bypassing RocksDB's journal. Until the next {@link #flush},
+     * all batches must be written this way.
+     *
+     * @param awaitDurable runs before the batch becomes visible; if it throws, nothing is written
+     */
+    public long writeUnlogged(Batch batch, Runnable awaitDurable) {
+        return write(batch, true, awaitDurable);
+    }
+
+    private long write(Batch batch, boolean loggedElsewhere, Runnable awaitDurable) {
         use.readLock().lock();
         try {
             check();
-            long sequence = opened.write(writeOptions, batch);
+            long sequence = opened.write(
+                    loggedElsewhere || journal == Journal.ELSEWHERE ? unlogged : synced, batch, awaitDurable);
             watches.forEach(watch -> watch.wrote(batch));
             idle.wrote(batch.sizeBytes());
             return sequence;
@@ -243,8 +268,29 @@ public final class Engine implements AutoCloseable {
 
     /** Writes all memtables to files, all families together. */
     public void flush() {
+        flush(true);
+    }
+
+    void startFlush() {
+        flush(false);
+    }
+
+    /** Returns the value that a key would have after a crash, or null. */
+    public byte[] durableValue(Family family, byte[] key) {
         use.readLock().lock();
-        try (FlushOptions flush = new FlushOptions().setWaitForFlush(true)) {
+        try (ReadOptions persisted = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER)) {
+            check();
+            return opened.database().get(handle(family), persisted, key);
+        } catch (RocksDBException e) {
+            throw fail("Cannot read from the store in " + folder, e);
+        } finally {
+            use.readLock().unlock();
+        }
+    }
+
+    private void flush(boolean waits) {
+        use.readLock().lock();
+        try (FlushOptions flush = new FlushOptions().setWaitForFlush(waits)) {
             check();
             opened.database().flush(flush, List.copyOf(opened.handles().values()));
         } catch (RocksDBException e) {
@@ -336,7 +382,7 @@ public final class Engine implements AutoCloseable {
         return Optional.ofNullable(failure);
     }
 
-    private StorageFailure fail(String operation, Exception cause) {
+    StorageFailure fail(String operation, Exception cause) {
         failure = new StorageFailure(operation, cause);
         StoreIntegrity.recordFailure(folder);
         return failure;
@@ -368,7 +414,8 @@ public final class Engine implements AutoCloseable {
                 view.close();
             }
             idle.closeAll();
-            writeOptions.close();
+            synced.close();
+            unlogged.close();
             opened.close();
             if (failure == null) {
                 StoreIntegrity.recordClosed(folder);

@@ -40,11 +40,12 @@ record StoreHandles(
     static final int TABLE_FORMAT = 6;
 
     /** Writes a batch and returns its last sequence number. Serialized, so that the caches know the first in advance. */
-    synchronized long write(WriteOptions how, Batch batch) throws RocksDBException {
+    synchronized long write(WriteOptions how, Batch batch, Runnable awaitDurable) throws RocksDBException {
         boolean written = false;
         try (WriteBatch encoded = DirectEncoder.suits(batch)
                 ? directEncoder.encode(batch, this::handle)
                 : batch.encode(family -> handle(family).getID())) {
+            awaitDurable.run();
             long sequence = database.getLatestSequenceNumber() + 1;
             cache.beforeWrite(batch, sequence);
             emptyRanges.forEach((family, ranges) -> ranges.beforeWrite(batch.writes(family), sequence));

@@ -139,7 +139,7 @@ final class StoreIntegrity {
         return Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
     }
 
-    private static IOException damaged(Path file, String problem) {
+    static IOException damaged(Path file, String problem) {
         return new IOException(
                 file + " " + problem + ". Resync this member or restore a backup; see docs/operations/recovery.md");
     }

@@ -45,6 +45,7 @@ class CrashPointsTest {
         CHECKPOINT_INSTALLATION,
         INITIAL_SYNC,
         GROWTH,
+        JOURNAL_REUSE,
         INDEX_BUILD
     }
 
@@ -88,7 +89,7 @@ class CrashPointsTest {
                 MemberProcess second = member(directory.resolve("second"), true);
                 MongoClient peer = connect(first);
                 Mongod victim = new Mongod(directory.resolve("victim"), "--replSet", "rs", "--oplogSize", "4")) {
-            if (scenario == Scenario.GROWTH) {
+            if (scenario == Scenario.GROWTH || scenario == Scenario.JOURNAL_REUSE) {
                 member(directory.resolve("victim"), false).close();
             }
             if (scenario != Scenario.CHECKPOINT_INSTALLATION) {
@@ -134,6 +135,12 @@ class CrashPointsTest {
                 acknowledged.addAll(ids);
                 yield () -> data(client).createIndex(new Document("n", 1));
             }
+            case JOURNAL_REUSE ->
+                () -> {
+                    insert(client, 36, 500_000);
+                    new Admin(client).run("{fsync: 1}");
+                    insert(client, 40, 500_000);
+                };
             case GROWTH -> {
                 insert(client, 20, 100);
                 yield () -> reconfigure(client, 2, victim.address(), first);
@@ -172,7 +179,7 @@ class CrashPointsTest {
         MongoClient primary =
                 scenario == Scenario.INITIAL_SYNC || scenario == Scenario.CHECKPOINT_INSTALLATION ? peer : victim;
         awaitPrimary(primary);
-        if (scenario == Scenario.GROWTH) {
+        if (scenario == Scenario.GROWTH || scenario == Scenario.JOURNAL_REUSE) {
             reconfigure(primary, 10, victimAddress, peerAddress);
         }
         if (scenario == Scenario.INDEX_BUILD) {

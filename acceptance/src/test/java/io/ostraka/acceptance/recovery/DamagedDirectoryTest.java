@@ -83,12 +83,12 @@ class DamagedDirectoryTest {
     void aTornFinalRecordIsDiscarded(boolean raft) throws IOException {
         Path image = crashImage(raft);
         Path log = image.resolve(files(image).stream()
-                .filter(file -> file.toString().matches(raft ? ".*log_inprogress.*" : "db.*\\.log"))
+                .filter(file -> file.toString().matches(raft ? ".*log_inprogress.*" : "db.*\\d\\.journal"))
                 .toList()
                 .getLast());
         byte[] bytes = Files.readAllBytes(log);
         try (FileChannel file = FileChannel.open(log, StandardOpenOption.WRITE)) {
-            file.write(ByteBuffer.wrap(bytes, raft ? 8 : 0, 20), raft ? usedLength(bytes) : bytes.length);
+            file.write(ByteBuffer.wrap(bytes, raft ? 8 : 24, 20), usedLength(bytes) + (raft ? 0 : Integer.BYTES));
         }
         assertThat(count(image)).isEqualTo(DOCUMENTS);
     }

@@ -75,11 +75,11 @@ class StoredDataTest {
     }
 
     /**
-     * Commits 47dd7d08 and 6275765f wrote the fixtures and were killed: {@code old.events} has an index on n and the IDs
-     * 0 to 39.
+     * Commits 47dd7d08, 6275765f and bc43070a, and the first with format 5, wrote the fixtures and were killed:
+     * {@code old.events} has an index on n and the IDs 0 to 39.
      */
     @ParameterizedTest
-    @ValueSource(ints = {2, 3})
+    @ValueSource(ints = {2, 3, 4, 5})
     void laterFormatsOpenWholeAndTheirOplogContinues(int format) throws IOException {
         unzip("format" + format + "-members1.zip");
         ClusterSettings settings = ClusterSettings.DEFAULT.withShards(2).withFolder(directory);

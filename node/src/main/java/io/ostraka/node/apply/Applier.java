@@ -40,6 +40,7 @@ public final class Applier implements ReplicatedState {
     private static final int OPLOG_KEY = 12;
 
     private final Engine engine;
+    private final ProposalJournal journal;
     private final HybridClock clock;
     private final Map<Integer, Totals> totals = new HashMap<>();
     private final Progress progress;
@@ -65,28 +66,34 @@ public final class Applier implements ReplicatedState {
 
     private Applier(Engine engine, HybridClock clock, AppliedState current) {
         this.engine = engine;
+        journal = new ProposalJournal(engine);
         this.clock = clock;
         this.current = current;
         this.next = current;
         redo = RedoLog.load(engine);
-        referenced = new ReferencedRecords(engine, this::writeAhead);
+        referenced = new ReferencedRecords(engine, journal::writeAhead);
         progress = new Progress(current.time());
         history.add(engine.read(), current);
         clock.applied(new BsonTimestamp(current.time()));
     }
 
     /**
-     * Reads what the store holds.
+     * Reads what the store holds, and replays the journal after a crash.
      *
      * @param incarnation the group's, for a store that holds nothing yet
      */
     public static Applier open(Engine engine, HybridClock clock, UUID incarnation) {
-        return new Applier(
+        Applier applier = new Applier(
                 engine,
                 clock,
                 stored(engine)
                         .orElseGet(
                                 () -> new AppliedState(LogPosition.start(incarnation), 0, Catalog.EMPTY, List.of())));
+        applier.journal.recover(applier.applied(), entries -> {
+            applier.apply(entries);
+            applier.history.discardPast();
+        });
+        return applier;
     }
 
     private static Optional<AppliedState> stored(Engine engine) {
@@ -144,6 +151,16 @@ public final class Applier implements ReplicatedState {
      */
     @Override
     public void apply(List<LogEntry> entries) {
+        try {
+            journal.begin(entries);
+            applyBatch(entries);
+        } catch (RuntimeException | Error e) {
+            journal.abort(e);
+            throw e;
+        }
+    }
+
+    private void applyBatch(List<LogEntry> entries) {
         long reading = 0;
         int count = 0;
         for (LogEntry entry : entries) {
@@ -168,7 +185,7 @@ public final class Applier implements ReplicatedState {
             // cause.
             clock.heard(new BsonTimestamp(state.time()), true);
             next = state;
-            long sequence = engine.write(batch);
+            long sequence = journal.commit(batch);
             boolean catalogChanged = state.catalog() != current.catalog();
             history.add(engine.read(), state);
             current = state;
@@ -256,9 +273,9 @@ public final class Applier implements ReplicatedState {
                 : Optional.of(((Change.PutRecord) proposal.changes().get(position)).document());
     }
 
-    /** Writes a batch that changes how data is stored, but not what readers see. */
-    private void writeAhead(Batch batch) {
-        var _ = engine.write(batch);
+    /** Journals proposals while there is no Raft log. The directory must be stamped with data format 5. */
+    public void enableProposalJournal() {
+        journal.enable();
     }
 
     /** Lets oplog entries refer to large inserted records. The directory must be stamped with data format 4. */
@@ -293,6 +310,7 @@ public final class Applier implements ReplicatedState {
 
     @Override
     public void moveTo(LogPosition position) {
+        journal.end();
         AppliedState moved = new AppliedState(position, current.time(), current.catalog(), current.prepared());
         try (Batch batch = engine.batch()) {
             new Touched(batch).write(moved);
@@ -328,12 +346,17 @@ public final class Applier implements ReplicatedState {
                 .orElseThrow(() -> new IllegalStateException("the state received from the primary holds no position"));
         totals.clear();
         redo = RedoLog.load(engine);
-        referenced = new ReferencedRecords(engine, this::writeAhead);
+        referenced = new ReferencedRecords(engine, journal::writeAhead);
         history.add(engine.read(), restored);
         next = restored;
         current = restored;
         clock.applied(new BsonTimestamp(restored.time()));
         progress.publish(restored.time(), true, oplogBytesWritten.get());
+    }
+
+    /** Ends the journal. Call it after the last batch and before closing the engine. */
+    public void close() {
+        journal.close();
     }
 
     /** One batch being made, and what must be written once at its end. */

@@ -12,6 +12,7 @@ import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.Applier;
+import io.ostraka.node.apply.ProposalJournal;
 import io.ostraka.node.apply.RowCounters;
 import io.ostraka.node.backup.BackupCheckpoints;
 import io.ostraka.node.change.OplogReference;
@@ -265,6 +266,9 @@ public final class Member implements AutoCloseable {
         folder.raiseFormat(format);
         if (format >= OplogReference.FORMAT) {
             applier.enableOplogReferences();
+        }
+        if (format >= ProposalJournal.FORMAT) {
+            applier.enableProposalJournal();
         }
     }
 
@@ -551,6 +555,7 @@ public final class Member implements AutoCloseable {
         set.group().close();
         applier.progress().close();
         tasks.close();
+        applier.close();
         engine.close();
         spilled.close();
         folder.close();

@@ -1,0 +1,211 @@
+package io.ostraka.node.apply;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ostraka.core.check.Check;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.replication.LogEntry;
+import io.ostraka.replication.LogPosition;
+import io.ostraka.storage.Batch;
+import io.ostraka.storage.Engine;
+import io.ostraka.storage.Family;
+import io.ostraka.storage.JournalReader;
+import io.ostraka.storage.JournalWriter;
+import io.ostraka.storage.StorageFailure;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the batches of a member without a Raft log durable by journaling their proposals; see decision 37. Until it is
+ * enabled, and in a replica set, it passes batches on to the engine. Only {@link #enable} is thread-safe.
+ */
+@NullMarked
+public final class ProposalJournal {
+    /** The first data format with this journal. */
+    public static final int FORMAT = 5;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProposalJournal.class);
+
+    /** From this size, another thread writes a record while its batch is built. */
+    private static final int CONCURRENT_BYTES = 128 << 10;
+
+    private static final int ENTRY_HEADER_BYTES = 44;
+
+    private final Engine engine;
+    private final ExecutorService background = new ThreadPoolExecutor(
+            0,
+            1,
+            10,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform().daemon().name("journal").factory());
+
+    private volatile boolean enabled;
+    private @Nullable JournalWriter writer;
+    private boolean replaying;
+    private boolean failed;
+
+    // The state of the current batch.
+    private List<LogEntry> entries = List.of();
+    private @Nullable CompletableFuture<?> appending;
+
+    ProposalJournal(Engine engine) {
+        this.engine = engine;
+    }
+
+    void enable() {
+        enabled = true;
+    }
+
+    /** Applies the batches that a crash has left in the journal, and then deletes it. */
+    void recover(LogPosition applied, Consumer<List<LogEntry>> applier) {
+        replaying = true;
+        boolean found = JournalReader.replay(engine, applied.index(), body -> {
+            List<LogEntry> batch = decode(body);
+            Check.that(
+                    batch.getFirst().position().incarnation().equals(applied.incarnation()),
+                    "the journal belongs to this store");
+            applier.accept(batch);
+        });
+        replaying = false;
+        if (found) {
+            JournalWriter.flushAndDelete(engine);
+            LogEvent.log(LOG.atInfo(), 20_000_487, "Replayed the journal after entry {index}", applied.index());
+        }
+    }
+
+    /** Announces the entries of the next {@link #commit}. */
+    void begin(List<LogEntry> batch) {
+        if (writer == null && enabled && engine.journal() == Engine.Journal.SYNCED) {
+            writer = new JournalWriter(engine, this::flushedIndex);
+        }
+        if (writer == null) {
+            return;
+        }
+        entries = batch;
+        long bytes = 0;
+        for (LogEntry entry : batch) {
+            bytes += entry.proposal().length;
+        }
+        // A simulation applies on a virtual thread, and must schedule everything that it waits for.
+        if (bytes >= CONCURRENT_BYTES && !Thread.currentThread().isVirtual()) {
+            appending = CompletableFuture.runAsync(this::append, background);
+        }
+    }
+
+    private long flushedIndex() {
+        byte[] stored = engine.durableValue(Family.META, MetaRows.positionKey());
+        return stored == null ? 0 : MetaRows.Position.decode(stored).position().index();
+    }
+
+    /** Writes the batch of the announced entries once they are durable, and returns its sequence number. */
+    long commit(Batch batch) {
+        return writer == null ? writeAhead(batch) : engine.writeUnlogged(batch, this::awaitAppended);
+    }
+
+    /** Writes a batch that recovery does not need, because it changes nothing that readers see. */
+    long writeAhead(Batch batch) {
+        return writer == null && !replaying ? engine.write(batch) : engine.writeUnlogged(batch, () -> {});
+    }
+
+    private void awaitAppended() {
+        CompletableFuture<?> pending = appending;
+        appending = null;
+        if (pending == null) {
+            append();
+        } else {
+            join(pending);
+        }
+        entries = List.of();
+    }
+
+    private static void join(CompletableFuture<?> pending) {
+        try {
+            pending.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    /** Withdraws the announced entries after a failure, unless their batch may be visible. The member must stop. */
+    void abort(Throwable cause) {
+        failed = true;
+        CompletableFuture<?> pending = appending;
+        appending = null;
+        if (pending != null) {
+            try {
+                join(pending);
+                requireNonNull(writer).discardLast();
+            } catch (RuntimeException e) {
+                cause.addSuppressed(e);
+            }
+        }
+    }
+
+    private void append() {
+        List<ByteBuffer> body = new ArrayList<>(2 * entries.size());
+        for (LogEntry entry : entries) {
+            LogPosition position = entry.position();
+            body.add(ByteBuffer.allocate(ENTRY_HEADER_BYTES)
+                    .putLong(position.incarnation().getMostSignificantBits())
+                    .putLong(position.incarnation().getLeastSignificantBits())
+                    .putLong(position.term())
+                    .putLong(position.index())
+                    .putLong(entry.proposalTerm())
+                    .putInt(entry.proposal().length)
+                    .flip());
+            body.add(ByteBuffer.wrap(entry.proposal()));
+        }
+        requireNonNull(writer).append(entries.getFirst().position().index(), entries.size(), body);
+    }
+
+    private static List<LogEntry> decode(ByteBuffer body) {
+        List<LogEntry> batch = new ArrayList<>();
+        while (body.hasRemaining()) {
+            LogPosition position =
+                    new LogPosition(new UUID(body.getLong(), body.getLong()), body.getLong(), body.getLong());
+            long proposalTerm = body.getLong();
+            byte[] proposal = new byte[body.getInt()];
+            body.get(proposal);
+            batch.add(new LogEntry(position, proposalTerm, proposal));
+        }
+        return batch;
+    }
+
+    /** Flushes the store and deletes the journal. The next batch starts a new one. */
+    void end() {
+        if (writer != null) {
+            Check.that(!failed, "the journal of a failed member is kept");
+            writer.close();
+            JournalWriter.flushAndDelete(engine);
+            writer = null;
+        }
+    }
+
+    void close() {
+        background.shutdown();
+        try {
+            if (!failed && engine.failure().isEmpty()) {
+                end();
+            } else if (writer != null) {
+                writer.close();
+            }
+        } catch (StorageFailure e) {
+            LogEvent.log(
+                    LOG.atWarn(), 20_000_488, "The flush at shutdown failed; the next start replays the journal", e);
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package io.ostraka.storage;
+
+import io.ostraka.core.check.Check;
+import io.ostraka.core.file.Directories;
+import io.ostraka.core.file.Durable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A write-ahead log of consecutively numbered entries, for batches that bypass RocksDB's. A segment is reused once the
+ * table files contain its entries. After a crash, {@link JournalReader} returns the rest. Not thread-safe.
+ */
+@NullMarked
+public final class JournalWriter {
+    static final String SEGMENT_NAMES = "\\d{20}\\.journal";
+
+    /** Names the newest segment, so that its loss is noticed. It is not synced and may name an older one. */
+    static final String NEWEST = "ostraka.journal";
+
+    private static final String UNNAMED = "new.journal";
+
+    /** The size at which a segment ends is the engine's journal limit divided by this. */
+    private static final int SEGMENTS = 8;
+
+    private final Engine engine;
+    private final Path directory;
+    private final LongSupplier flushedIndex;
+    private final ByteBuffer buffer = JournalSegment.newBuffer();
+
+    /** The first index of each segment, ascending. */
+    private final List<Long> segments = new ArrayList<>();
+
+    private @Nullable JournalSegment current;
+    private long nextIndex;
+
+    /**
+     * Prepares a journal in an engine's directory, which must have none.
+     *
+     * @param flushedIndex returns the last entry that the table files contain
+     */
+    public JournalWriter(Engine engine, LongSupplier flushedIndex) {
+        this.engine = engine;
+        this.flushedIndex = flushedIndex;
+        directory = engine.folder();
+    }
+
+    static String name(long firstIndex) {
+        String digits = Long.toUnsignedString(firstIndex);
+        return "0".repeat(20 - digits.length()) + digits + ".journal";
+    }
+
+    private Path path(long firstIndex) {
+        return directory.resolve(name(firstIndex));
+    }
+
+    /** Appends one record with consecutive entries and syncs it. Consumes the buffers, which must be on the heap. */
+    public void append(long firstIndex, int entries, List<ByteBuffer> body) {
+        Check.that(segments.isEmpty() || firstIndex == nextIndex, "journal entries are consecutive");
+        try {
+            JournalSegment segment = current;
+            if (segment == null || segment.usedBytes() >= engine.limits().journalBytes() / SEGMENTS) {
+                segment = startSegment(firstIndex);
+            }
+            segment.append(firstIndex, entries, body);
+            nextIndex = firstIndex + entries;
+        } catch (IOException e) {
+            throw engine.fail("Cannot write to the journal in " + directory, e);
+        }
+    }
+
+    private JournalSegment startSegment(long firstIndex) throws IOException {
+        closeSegment();
+        JournalSegment segment = JournalSegment.create(takeSpare(), path(firstIndex), firstIndex, buffer);
+        current = segment;
+        segments.add(firstIndex);
+        Files.writeString(directory.resolve(NEWEST), name(firstIndex));
+        return segment;
+    }
+
+    /** Returns the oldest segment if it is obsolete, or else a new file. Keeps the journal near its limit. */
+    private Path takeSpare() throws IOException {
+        long flushed = segments.size() < 2 ? 0 : flushedIndex.getAsLong();
+        while (segments.size() > SEGMENTS && segments.get(2) <= flushed + 1) {
+            Files.delete(path(segments.removeFirst()));
+        }
+        if (segments.size() >= 2 && segments.get(1) <= flushed + 1) {
+            return path(segments.removeFirst());
+        }
+        if (segments.size() >= SEGMENTS) {
+            engine.startFlush();
+        }
+        return directory.resolve(UNNAMED);
+    }
+
+    /** Removes the last record, whose batch has failed, so that it cannot fail every recovery too. Ends appending. */
+    public void discardLast() {
+        try {
+            if (current != null) {
+                current.discardLast();
+            }
+            closeSegment();
+        } catch (IOException e) {
+            throw engine.fail("Cannot write to the journal in " + directory, e);
+        }
+    }
+
+    /** Stops appending and keeps the files. */
+    public void close() {
+        try {
+            closeSegment();
+        } catch (IOException e) {
+            throw engine.fail("Cannot close the journal in " + directory, e);
+        }
+    }
+
+    private void closeSegment() throws IOException {
+        JournalSegment segment = current;
+        current = null;
+        if (segment != null) {
+            segment.close();
+        }
+    }
+
+    /** Flushes the engine and then deletes its journal, which must be closed. */
+    public static void flushAndDelete(Engine engine) {
+        engine.flush();
+        Path directory = engine.folder();
+        try {
+            Directories.delete(directory.resolve(NEWEST));
+            Durable.sync(directory);
+            for (Path file : Directories.list(directory, SEGMENT_NAMES + "|" + UNNAMED)) {
+                Files.delete(file);
+            }
+            // A segment that came back after a power failure could be applied to a later state.
+            Durable.sync(directory);
+        } catch (IOException e) {
+            throw engine.fail("Cannot delete the journal in " + directory, e);
+        }
+    }
+}
