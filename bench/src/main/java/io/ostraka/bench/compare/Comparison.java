@@ -126,7 +126,7 @@ final class Comparison {
                 ratios.getLast());
     }
 
-    /** Moves a collection's only chunk around the shards, then reshards it. */
+    /** Moves a collection's only chunk around the shards, idle and under load, then reshards it. */
     void moveData(int size) {
         for (Deployment on : List.of(ours, theirs)) {
             on.client()
@@ -139,10 +139,10 @@ final class Comparison {
             on.processes().awaitIdle();
         }
         for (int move = 1; move <= 6; move++) {
-            command(
-                    "migration and cleanup " + move,
-                    "{moveRange: 'bench.orders', min: {_id: {$minKey: 1}}, max: {_id: {$maxKey: 1}}, waitForDelete: true, toShard: 'shard"
-                            + move % 3 + "'}");
+            command("migration and cleanup " + move, moveRange(move));
+        }
+        for (int move = 1; move <= 3; move++) {
+            moveUnderLoad(move, size);
         }
         // By default MongoDB makes resharding last at least five minutes.
         ProcessCluster.admin(
@@ -156,6 +156,26 @@ final class Comparison {
                 "moved orders",
                 Workload.checksum(ours.orders().find(), false),
                 Workload.checksum(theirs.orders().find(), false));
+    }
+
+    private static String moveRange(int move) {
+        return "{moveRange: 'bench.orders', min: {_id: {$minKey: 1}}, max: {_id: {$maxKey: 1}}, waitForDelete: true,"
+                + " toShard: 'shard" + move % 3 + "'}";
+    }
+
+    private void moveUnderLoad(int move, int size) {
+        BackgroundClients.Result our = BackgroundClients.during(ours, size, () -> ours.admin(moveRange(move)));
+        ours.processes().awaitIdle();
+        BackgroundClients.Result their = BackgroundClients.during(theirs, size, () -> theirs.admin(moveRange(move)));
+        theirs.processes().awaitIdle();
+        report("migration under client load " + move, our.nanos(), their.nanos());
+        System.out.printf(
+                Locale.ROOT,
+                "  read p99 %.1f against %.1f ms; write p99 %.1f against %.1f ms%n",
+                our.readMillis(),
+                their.readMillis(),
+                our.writeMillis(),
+                their.writeMillis());
     }
 
     private void command(String name, String command) {

@@ -28,7 +28,7 @@ public record MoveLimits(
         long abandonedMillis,
         long callMillis) {
     public static final MoveLimits DEFAULT =
-            new MoveLimits(1 << 20, 1 << 14, 1 << 20, 20_000, 100, 500, 200, 3_000, 30_000, 30_000);
+            new MoveLimits(1 << 20, 1 << 17, 1 << 20, 20_000, 100, 500, 200, 3_000, 30_000, 30_000);
 
     /** @param busy whether clients are served */
     public int pageBytes(boolean busy) {
