@@ -8,8 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
@@ -31,9 +31,10 @@ final class JournalSegment implements AutoCloseable {
     private static final int BUFFER_BYTES = 128 << 10;
 
     private static final byte[] ZEROS = new byte[PAGE_BYTES];
+    private static final SecureRandom SALTS = new SecureRandom();
 
     private final FileChannel file;
-    private final long salt = ThreadLocalRandom.current().nextLong() | 1;
+    private final long salt = SALTS.nextLong() | 1;
     private final CRC32C checksum = new CRC32C();
 
     /** Holds the file's bytes from {@link #bufferOffset} to the end of the last record. */
