@@ -22,16 +22,18 @@ public final class JournalWriter {
     static final String SEGMENT_NAMES = "\\d{20}\\.journal";
 
     /** Names the newest segment, so that its loss is noticed. It is not synced and may name an older one. */
-    static final String NEWEST = "ostraka.journal";
+    static final String NEWEST = "ostraka.segment";
 
     private static final String UNNAMED = "new.journal";
 
-    /** The size at which a segment ends is the engine's journal limit divided by this. */
-    private static final int SEGMENTS = 8;
+    private static final long MAX_SEGMENT_BYTES = 16 << 20;
+    private static final int MIN_SEGMENTS = 8;
 
     private final Engine engine;
     private final Path directory;
     private final LongSupplier flushedIndex;
+    private final long segmentBytes;
+    private final long maxSegments;
     private final ByteBuffer buffer = JournalSegment.newBuffer();
 
     /** The first index of each segment, ascending. */
@@ -49,6 +51,8 @@ public final class JournalWriter {
         this.engine = engine;
         this.flushedIndex = flushedIndex;
         directory = engine.folder();
+        segmentBytes = Math.min(MAX_SEGMENT_BYTES, engine.limits().journalBytes() / MIN_SEGMENTS);
+        maxSegments = engine.limits().journalBytes() / segmentBytes;
     }
 
     static String name(long firstIndex) {
@@ -65,7 +69,7 @@ public final class JournalWriter {
         Check.that(segments.isEmpty() || firstIndex == nextIndex, "journal entries are consecutive");
         try {
             JournalSegment segment = current;
-            if (segment == null || segment.usedBytes() >= engine.limits().journalBytes() / SEGMENTS) {
+            if (segment == null || segment.usedBytes() >= segmentBytes) {
                 segment = startSegment(firstIndex);
             }
             segment.append(firstIndex, entries, body);
@@ -87,13 +91,13 @@ public final class JournalWriter {
     /** Returns the oldest segment if it is obsolete, or else a new file. Keeps the journal near its limit. */
     private Path takeSpare() throws IOException {
         long flushed = segments.size() < 2 ? 0 : flushedIndex.getAsLong();
-        while (segments.size() > SEGMENTS && segments.get(2) <= flushed + 1) {
+        while (segments.size() > maxSegments && segments.get(2) <= flushed + 1) {
             Files.delete(path(segments.removeFirst()));
         }
         if (segments.size() >= 2 && segments.get(1) <= flushed + 1) {
             return path(segments.removeFirst());
         }
-        if (segments.size() >= SEGMENTS) {
+        if (segments.size() >= maxSegments) {
             engine.startFlush();
         }
         return directory.resolve(UNNAMED);

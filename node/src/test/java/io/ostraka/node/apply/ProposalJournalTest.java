@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A crash is a table file checkpoint from an earlier time, together with a copy of the present journal. */
 class ProposalJournalTest {
     private static final UUID INCARNATION = new UUID(1, 1);
-    private static final String JOURNAL_FILES = ".*\\.journal";
+    private static final String JOURNAL_FILES = ".*\\.(journal|segment)";
     private static final CollectionEntry COLLECTION =
             CollectionEntry.fresh(1, 2, new Namespace("d", "c"), new UUID(0, 2), new BsonDocument());
 
