@@ -22,6 +22,7 @@ import io.ostraka.server.process.MemberProcess;
 import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,12 +137,17 @@ class CrashPointsTest {
                 acknowledged.addAll(ids);
                 yield () -> data(client).createIndex(new Document("n", 1));
             }
-            case JOURNAL_REUSE ->
-                () -> {
-                    insert(client, 36, 500_000);
-                    new Admin(client).run("{fsync: 1}");
-                    insert(client, 40, 500_000);
-                };
+            case JOURNAL_REUSE -> {
+                // A restarted member begins its journal within a second.
+                Awaiting.await(() -> {
+                    insert(client, 1, 1);
+                    return Files.exists(root.resolve("run/victim/db/ostraka.segment"));
+                });
+                // The first segment becomes obsolete, and the second is almost full.
+                insert(client, 66, 500_000);
+                new Admin(client).run("{fsync: 1}");
+                yield () -> insert(client, 4, 500_000);
+            }
             case GROWTH -> {
                 insert(client, 20, 100);
                 yield () -> reconfigure(client, 2, victim.address(), first);
