@@ -1,11 +1,16 @@
 package io.ostraka.replication;
 
 import io.ostraka.core.error.CommandException;
+import java.util.List;
 
 /** How a proposal ended. There is no other end; until it is known, what the proposer locked stays locked. */
 public sealed interface Fate {
-    /** Decided and applied here, with everything before it. */
-    record Applied(LogPosition position) implements Fate {}
+    /**
+     * Committed and applied on this member, with everything before it.
+     *
+     * @param results the value that {@link ReplicatedState#apply} returned for each of the proposals
+     */
+    record Applied(LogPosition position, List<Long> results) implements Fate {}
 
     /** Never appended: too large, too many waiting, or no leader at the door. */
     record Refused(CommandException reason) implements Fate {}

@@ -55,7 +55,7 @@ public final class LocalGroup implements ReplicaGroup {
         LocalGroup group = new LocalGroup(name, state, limits);
         long term = group.position.term() + 1;
         group.position = group.position.next(term);
-        state.apply(List.of(new LogEntry(group.position, term, noOp)));
+        var _ = state.apply(List.of(new LogEntry(group.position, term, noOp)));
         group.leadership.set(new Leadership(group.position.incarnation(), term));
         group.thread.start();
         return group;
@@ -135,17 +135,16 @@ public final class LocalGroup implements ReplicaGroup {
             return;
         }
         List<LogEntry> entries = new ArrayList<>(batch.size());
-        List<Fate> fates = new ArrayList<>(batch.size());
         LogPosition at = position;
         for (ProposalQueue.Pending pending : batch) {
             for (byte[] proposal : pending.proposals()) {
                 at = at.next(pending.under().term());
                 entries.add(new LogEntry(at, pending.under().term(), proposal));
             }
-            fates.add(new Fate.Applied(at));
         }
+        List<Long> results;
         try {
-            state.apply(entries);
+            results = state.apply(entries);
         } catch (RuntimeException | Error e) {
             LogEvent.log(LOG.atError(), 20_000_019, "Storage failed; this member must be restarted", e);
             failure = e;
@@ -157,8 +156,11 @@ public final class LocalGroup implements ReplicaGroup {
             return;
         }
         position = at;
-        for (int i = 0; i < batch.size(); i++) {
-            batch.get(i).fate().complete(fates.get(i));
+        int from = 0;
+        for (ProposalQueue.Pending pending : batch) {
+            int to = from + pending.proposals().size();
+            pending.fate().complete(new Fate.Applied(entries.get(to - 1).position(), results.subList(from, to)));
+            from = to;
         }
     }
 

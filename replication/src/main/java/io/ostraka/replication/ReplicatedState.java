@@ -10,9 +10,10 @@ public interface ReplicatedState {
      * nothing and waits for nobody. Entries whose {@link LogEntry#proposalTerm} is not their position's term change
      * nothing but the position.
      *
+     * @return one result per entry, which its proposer receives
      * @throws RuntimeException only if storage fails; the group stops then
      */
-    void apply(List<LogEntry> entries);
+    List<Long> apply(List<LogEntry> entries);
 
     /** The position of the last entry applied, as it is stored. */
     LogPosition applied();

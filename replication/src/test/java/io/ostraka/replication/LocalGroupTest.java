@@ -28,7 +28,7 @@ class LocalGroupTest {
         volatile boolean broken;
 
         @Override
-        public void apply(List<LogEntry> entries) {
+        public List<Long> apply(List<LogEntry> entries) {
             try {
                 gate.await();
             } catch (InterruptedException e) {
@@ -42,6 +42,7 @@ class LocalGroupTest {
                 applied = entry.position();
             }
             batches.add(List.copyOf(entries));
+            return entries.stream().map(entry -> entry.position().index()).toList();
         }
 
         @Override
@@ -100,6 +101,7 @@ class LocalGroupTest {
             for (CompletableFuture<Fate> future : fates) {
                 assertThat(fate(future)).isInstanceOf(Fate.Applied.class);
                 long index = ((Fate.Applied) fate(future)).position().index();
+                assertThat(((Fate.Applied) fate(future)).results()).containsExactly(index);
                 assertThat(index).as("in the order proposed").isGreaterThan(last);
                 last = index;
             }

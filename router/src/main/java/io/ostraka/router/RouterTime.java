@@ -2,6 +2,7 @@ package io.ostraka.router;
 
 import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonTimestamp;
@@ -41,7 +42,8 @@ public final class RouterTime implements ClusterTimeSource {
     }
 
     @Override
-    public void answered(BsonTimestamp operationTime) {
+    public void answered(BsonTimestamp operationTime, BsonTimestamp writeTime, Operation operation) {
+        operation.writes().advanceTime(writeTime.getValue());
         answered.accumulateAndGet(operationTime.getValue(), (a, b) -> Long.compareUnsigned(a, b) >= 0 ? a : b);
         clock.heard(operationTime, true);
     }

@@ -8,6 +8,7 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.changestream.ChangeStreamDocument;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
@@ -36,10 +37,15 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.BsonBinary;
 import org.bson.BsonTimestamp;
@@ -151,12 +157,30 @@ class ReplicaSetBackupTest {
             assertThatThrownBy(() ->
                             things(reader).watch().startAtOperationTime(before).first())
                     .hasMessageContaining("ChangeStreamHistoryLost");
-            assertThat(things(reader)
-                            .watch()
-                            .startAtOperationTime(after)
-                            .first()
-                            .getFullDocument())
-                    .containsEntry("_id", 3);
+            try (var events = things(reader).watch().startAtOperationTime(after).cursor()) {
+                assertThat(events.tryNext())
+                        .extracting(
+                                ChangeStreamDocument::getClusterTime,
+                                event -> event.getFullDocument().get("_id"))
+                        .containsExactly(after, 3);
+            }
+        }
+    }
+
+    @Test
+    void aRestoreSeparatesConcurrentWritesByTheirTimes() throws IOException {
+        Map<Integer, BsonTimestamp> times = new ConcurrentHashMap<>();
+        try (var _ = ToolRun.follow(uri, archive);
+                ExecutorService writers = Executors.newFixedThreadPool(8)) {
+            IntStream.range(2, 202).forEach(id -> writers.execute(() -> times.put(id, insert(id, 0))));
+        }
+        assertThat(times).hasSize(200);
+        List<Integer> order =
+                times.keySet().stream().sorted(Comparator.comparing(times::get)).toList();
+        for (int last = 100; last < 104; last++) {
+            assertThat(restoredIds("--time", ToolRun.time(times.get(order.get(last)))))
+                    .hasSize(last + 2)
+                    .containsAll(order.subList(0, last + 1));
         }
     }
 

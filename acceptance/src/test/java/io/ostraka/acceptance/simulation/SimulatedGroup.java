@@ -109,9 +109,13 @@ final class SimulatedGroup implements ReplicaGroup {
                 entries.add(new LogEntry(position, each.under.term(), proposal));
             }
         }
-        state.apply(entries);
-        Fate applied = new Fate.Applied(position);
-        batch.forEach(each -> each.fate.complete(applied));
+        List<Long> results = state.apply(entries);
+        int from = 0;
+        for (Proposed each : batch) {
+            int to = from + each.proposals.size();
+            each.fate.complete(new Fate.Applied(position, results.subList(from, to)));
+            from = to;
+        }
     }
 
     @Override

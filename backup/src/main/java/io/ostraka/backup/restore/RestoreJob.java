@@ -186,10 +186,10 @@ public final class RestoreJob {
 
     private void replay(Manifest.Part part, OfflineMember member) {
         var _ = manifest.redo(part).scan(0, part.log().bytes(), RedoFile.START, record -> {
+            record.upTo(time.getValue()).ifPresent(member::replay);
             if (Long.compareUnsigned(record.time(), time.getValue()) > 0) {
                 return false;
             }
-            member.replay(record);
             reporter.advance(record.size());
             return true;
         });

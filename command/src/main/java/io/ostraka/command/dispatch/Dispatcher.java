@@ -16,9 +16,11 @@ import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.OperationWrites;
 import io.ostraka.core.operation.Operations;
 import io.ostraka.core.time.Clock;
 import io.ostraka.wire.auth.ClusterTimeSigner;
+import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.message.Message;
 import io.ostraka.wire.message.Reply;
 import java.util.Optional;
@@ -149,7 +151,9 @@ public final class Dispatcher {
     /** Runs a request that is interrupted when {@code killed} completes. */
     public Reply run(Message message, Client client, CompletableFuture<CommandException> killed) {
         try {
-            return answered(client, runOrThrow(message, client, killed));
+            OperationWrites writes = new OperationWrites();
+            RawDocument reply = runOrThrow(message, client, killed, writes);
+            return answered(client, reply, writes.time());
         } catch (CommandException refused) {
             return failed(client, refused);
         } catch (OutOfMemoryError e) {
@@ -177,7 +181,8 @@ public final class Dispatcher {
         }
     }
 
-    private RawDocument runOrThrow(Message message, Client client, CompletableFuture<CommandException> killed) {
+    private RawDocument runOrThrow(
+            Message message, Client client, CompletableFuture<CommandException> killed, OperationWrites writes) {
         RawDocument sent = message.body();
         GenericFields own = GenericFields.parse(sent);
         own.clusterTime().ifPresent(heard -> hear(heard, sent, client));
@@ -191,7 +196,7 @@ public final class Dispatcher {
                 command,
                 fields,
                 client,
-                (body, sender) -> runAuthorized(command, fields.withBody(body), own, sender, killed));
+                (body, sender) -> runAuthorized(command, fields.withBody(body), own, sender, killed, writes));
     }
 
     private RawDocument runAuthorized(
@@ -199,7 +204,8 @@ public final class Dispatcher {
             Fields authorized,
             GenericFields own,
             Client client,
-            CompletableFuture<CommandException> killed) {
+            CompletableFuture<CommandException> killed,
+            OperationWrites writes) {
         RawDocument sent = authorized.body();
         if (own.apiStrict() && !client.ofCluster()) {
             StableApi.check(command.name(), sent);
@@ -239,14 +245,19 @@ public final class Dispatcher {
                 options,
                 Deadline.in(clock, generic.maxTimeMillis()),
                 started,
-                killed);
+                killed,
+                writes);
         Fields fields = authorized.withBody(body);
         if (fields.bool("help", false) && body.find("help") != null) {
             return help(command);
         }
         counters.count(command.name(), fields);
         try {
-            return runAdmitted(command, namespace, fields, operation);
+            RawDocument reply = runAdmitted(command, namespace, fields, operation);
+            if (!WriteTimes.isReportable(operation, reply)) {
+                writes.clearTime();
+            }
+            return reply;
         } catch (RuntimeException | StackOverflowError failed) {
             counters.failed(command.name());
             throw failed;
@@ -364,12 +375,12 @@ public final class Dispatcher {
                 .build();
     }
 
-    private Reply answered(Client client, RawDocument reply) {
+    private Reply answered(Client client, RawDocument reply, Optional<BsonTimestamp> writeTime) {
         RawBuilder added = new RawBuilder(ADDED_BYTES);
         if (reply.find("ok") == null) {
             added.put("ok", 1.0);
         }
-        return withTime(client, reply, added);
+        return withTime(client, reply, added, writeTime);
     }
 
     private Reply failed(Client client, CommandException refused) {
@@ -379,18 +390,23 @@ public final class Dispatcher {
             // Replaces the topologyVersion of a remote process.
             topologyVersion.ifPresent(version -> reply.put("topologyVersion", version.get()));
         }
-        return withTime(client, RawDocument.of(reply), new RawBuilder(ADDED_BYTES));
+        return withTime(client, RawDocument.of(reply), new RawBuilder(ADDED_BYTES), Optional.empty());
     }
 
-    private Reply withTime(Client client, RawDocument reply, RawBuilder added) {
+    private Reply withTime(Client client, RawDocument reply, RawBuilder added, Optional<BsonTimestamp> writeTime) {
         BsonTimestamp cluster = time.clusterTime();
         boolean signed = signer.isPresent() && !client.ofCluster();
         // A signature would let an unauthenticated client guess the key offline.
         if (cluster.getValue() != 0 && (!signed || client.connection().isAuthenticated())) {
             added.openDocument("$clusterTime").put("clusterTime", cluster);
+            // A router needs both times: it reads snapshots at the applied one.
+            if (client.ofCluster() && writeTime.isPresent()) {
+                added.put(ClusterProtocol.WRITE_TIME, writeTime.get());
+            }
             added.elements(signed ? signer.orElseThrow().sign(cluster) : UNSIGNED)
                     .close();
-            BsonTimestamp operation = time.operationTime();
+            BsonTimestamp operation =
+                    client.ofCluster() || writeTime.isEmpty() ? time.operationTime() : writeTime.get();
             if (operation.getValue() != 0) {
                 added.put("operationTime", operation);
             }

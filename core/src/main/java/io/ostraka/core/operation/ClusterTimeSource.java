@@ -28,6 +28,10 @@ public interface ClusterTimeSource {
     /** Advances the config time. */
     default void configHeard(BsonTimestamp time) {}
 
-    /** Records the {@code operationTime} of a reply, which a router passes on to its clients. */
-    default void answered(BsonTimestamp operationTime) {}
+    /**
+     * Records the times of a reply, which a router passes on to its clients.
+     *
+     * @param writeTime the time of the command's last write, or else {@code operationTime}
+     */
+    default void answered(BsonTimestamp operationTime, BsonTimestamp writeTime, Operation operation) {}
 }

@@ -17,7 +17,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -191,7 +190,7 @@ public final class Operation {
     private final Options options;
     private final Deadline deadline;
     private final long startedNanos;
-    private final AtomicBoolean proposed;
+    private final OperationWrites writes;
     private final KillSignal mark;
     private final TimeSlice slice;
     private final RequestMemory memory = RequestMemory.current();
@@ -205,7 +204,16 @@ public final class Operation {
             Options options,
             Deadline deadline,
             long startedNanos) {
-        this(id, client, command, request, options, deadline, startedNanos, new CompletableFuture<>());
+        this(
+                id,
+                client,
+                command,
+                request,
+                options,
+                deadline,
+                startedNanos,
+                new CompletableFuture<>(),
+                new OperationWrites());
     }
 
     /** Creates an operation that is killed when {@code killed} completes. */
@@ -217,7 +225,8 @@ public final class Operation {
             Options options,
             Deadline deadline,
             long startedNanos,
-            CompletableFuture<CommandException> killed) {
+            CompletableFuture<CommandException> killed,
+            OperationWrites writes) {
         this(
                 id,
                 client,
@@ -227,7 +236,7 @@ public final class Operation {
                 deadline,
                 startedNanos,
                 new KillSignal(killed),
-                new AtomicBoolean(),
+                writes,
                 new OperationStats());
     }
 
@@ -240,9 +249,9 @@ public final class Operation {
             Deadline deadline,
             long startedNanos,
             KillSignal mark,
-            AtomicBoolean proposed,
+            OperationWrites writes,
             OperationStats examined) {
-        this.proposed = proposed;
+        this.writes = writes;
         this.examined = examined;
         this.id = id;
         this.client = client;
@@ -257,7 +266,7 @@ public final class Operation {
 
     /** Creates a nested command, such as a pipeline's write, that shares this operation's kill signal and deadline. */
     public Operation part(String name, RawDocument body, Options ofPart) {
-        return new Operation(id, client, name, body, ofPart, deadline, startedNanos, mark, proposed, examined);
+        return new Operation(id, client, name, body, ofPart, deadline, startedNanos, mark, writes, examined);
     }
 
     /** Returns a copy without a deadline, for commands whose {@code maxTimeMS} is an await time. */
@@ -271,7 +280,7 @@ public final class Operation {
                 Deadline.never(deadline.clock()),
                 startedNanos,
                 mark,
-                proposed,
+                writes,
                 examined);
     }
 
@@ -291,7 +300,7 @@ public final class Operation {
                 until,
                 until.clock().nanos(),
                 mark,
-                new AtomicBoolean(),
+                new OperationWrites(),
                 new OperationStats());
     }
 
@@ -366,7 +375,7 @@ public final class Operation {
 
     /** Records that the operation may have written. */
     public void proposes() {
-        proposed.set(true);
+        writes.markProposed();
     }
 
     /** Pauses. Throws as {@link #checkAlive} does if the operation is killed or times out meanwhile. */
@@ -376,7 +385,12 @@ public final class Operation {
 
     /** Whether the operation may have written, locally or remotely. */
     public boolean hasProposed() {
-        return proposed.get();
+        return writes.hasProposed();
+    }
+
+    /** The writes of this operation and its nested commands. */
+    public OperationWrites writes() {
+        return writes;
     }
 
     /** Makes the next {@link #checkAlive} throw {@code reason}. The first reason is kept. */

@@ -24,6 +24,8 @@ import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -73,7 +75,7 @@ public final class Applier implements ReplicatedState {
         redo = RedoLog.load(engine);
         referenced = new ReferencedRecords(engine, journal::writeAhead);
         progress = new Progress(current.time());
-        history.add(engine.read(), current);
+        history.add(engine.read(), current, current.time());
         clock.applied(new BsonTimestamp(current.time()));
     }
 
@@ -146,21 +148,22 @@ public final class Applier implements ReplicatedState {
     }
 
     /**
-     * What is given together is written together, since it may have one position. Its times follow one another without a gap,
-     * so that nobody asks for a moment between them: the first has the latest reading of all.
+     * Applies entries as one atomic batch. They get consecutive cluster times, starting at or after their latest reading.
+     *
+     * @return for each entry, the {@code operationTime} of its write; see decision 38
      */
     @Override
-    public void apply(List<LogEntry> entries) {
+    public List<Long> apply(List<LogEntry> entries) {
         try {
             journal.begin(entries);
-            applyBatch(entries);
+            return applyBatch(entries);
         } catch (RuntimeException | Error e) {
             journal.abort(e);
             throw e;
         }
     }
 
-    private void applyBatch(List<LogEntry> entries) {
+    private List<Long> applyBatch(List<LogEntry> entries) {
         long reading = 0;
         int count = 0;
         for (LogEntry entry : entries) {
@@ -170,13 +173,15 @@ public final class Applier implements ReplicatedState {
                 count++;
             }
         }
-        // Snapshots exist only between batches, so a record is stamped with the time at which it becomes visible.
-        long visibleAt = timeAfter(current, reading) + count - 1;
+        long firstTime = timeAfter(current, reading);
+        long lastTime = firstTime + count - 1;
+        List<Long> times = new ArrayList<>(entries.size());
         try (Batch batch = engine.batch()) {
             AppliedState state = current;
             Touched touched = new Touched(batch);
             for (LogEntry entry : entries) {
-                state = apply(touched, state, entry, reading, visibleAt);
+                state = apply(touched, state, entry, reading, lastTime);
+                times.add(state.time());
             }
             referenced.finish(batch, state.catalog());
             touched.write(state);
@@ -187,12 +192,14 @@ public final class Applier implements ReplicatedState {
             next = state;
             long sequence = journal.commit(batch);
             boolean catalogChanged = state.catalog() != current.catalog();
-            history.add(engine.read(), state);
+            // Prepare and commit times are stamped with the last time, so their batch must not be visible earlier.
+            history.add(engine.read(), state, touched.stamped || count == 0 ? state.time() : firstTime);
             current = state;
             seen = new Seen(state, sequence);
             clock.applied(new BsonTimestamp(state.time()));
             progress.publish(state.time(), catalogChanged, oplogBytesWritten.get());
             touched.prepared.publish();
+            return touched.stamped ? Collections.nCopies(times.size(), lastTime) : times;
         }
     }
 
@@ -200,7 +207,7 @@ public final class Applier implements ReplicatedState {
         return Long.compareUnsigned(reading, state.time()) > 0 ? reading : state.time() + 1;
     }
 
-    private AppliedState apply(Touched touched, AppliedState state, LogEntry entry, long reading, long visibleAt) {
+    private AppliedState apply(Touched touched, AppliedState state, LogEntry entry, long reading, long lastTime) {
         if (entry.proposalTerm() != entry.position().term()) {
             return new AppliedState(entry.position(), state.time(), state.catalog(), state.prepared());
         }
@@ -239,7 +246,8 @@ public final class Applier implements ReplicatedState {
             } else if (change instanceof Change.RedoLease lease) {
                 redo.update(lease, time);
             } else if (change instanceof Change.PutStamped put) {
-                byte[] bytes = put.at(visibleAt);
+                touched.stamped = true;
+                byte[] bytes = put.at(lastTime);
                 touched.prepared.onStamped(catalog, put, RawDocument.of(bytes));
                 referenced.beforeWrite(touched.batch, put.collection(), put.id());
                 new RecordStore(put.collection()).put(touched.batch, put.id(), bytes);
@@ -347,7 +355,7 @@ public final class Applier implements ReplicatedState {
         totals.clear();
         redo = RedoLog.load(engine);
         referenced = new ReferencedRecords(engine, journal::writeAhead);
-        history.add(engine.read(), restored);
+        history.add(engine.read(), restored, restored.time());
         next = restored;
         current = restored;
         clock.applied(new BsonTimestamp(restored.time()));
@@ -365,6 +373,7 @@ public final class Applier implements ReplicatedState {
         private final PreparedTracker prepared = new PreparedTracker(current.prepared());
         private final Map<Integer, Totals> counters = new HashMap<>();
         private final Set<Integer> entries = new HashSet<>();
+        private boolean stamped;
 
         Touched(Batch batch) {
             this.batch = batch;

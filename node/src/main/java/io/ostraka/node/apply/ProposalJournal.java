@@ -15,7 +15,6 @@ import io.ostraka.storage.StorageFailure;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -41,8 +40,6 @@ public final class ProposalJournal {
 
     /** From this size, another thread writes a record while its batch is built. */
     private static final int CONCURRENT_BYTES = 128 << 10;
-
-    private static final int ENTRY_HEADER_BYTES = 44;
 
     private final Engine engine;
     private final ExecutorService background = new ThreadPoolExecutor(
@@ -74,7 +71,7 @@ public final class ProposalJournal {
     void recover(LogPosition applied, Consumer<List<LogEntry>> applier) {
         replaying = true;
         boolean found = JournalReader.replay(engine, applied.index(), body -> {
-            List<LogEntry> batch = decode(body);
+            List<LogEntry> batch = EntryCodec.decode(body);
             Check.that(
                     batch.getFirst().position().incarnation().equals(applied.incarnation()),
                     "the journal belongs to this store");
@@ -158,31 +155,11 @@ public final class ProposalJournal {
     private void append() {
         List<ByteBuffer> body = new ArrayList<>(2 * entries.size());
         for (LogEntry entry : entries) {
-            LogPosition position = entry.position();
-            body.add(ByteBuffer.allocate(ENTRY_HEADER_BYTES)
-                    .putLong(position.incarnation().getMostSignificantBits())
-                    .putLong(position.incarnation().getLeastSignificantBits())
-                    .putLong(position.term())
-                    .putLong(position.index())
-                    .putLong(entry.proposalTerm())
-                    .putInt(entry.proposal().length)
+            body.add(EntryCodec.putHeader(ByteBuffer.allocate(EntryCodec.HEADER_BYTES), entry)
                     .flip());
             body.add(ByteBuffer.wrap(entry.proposal()));
         }
         requireNonNull(writer).append(entries.getFirst().position().index(), entries.size(), body);
-    }
-
-    private static List<LogEntry> decode(ByteBuffer body) {
-        List<LogEntry> batch = new ArrayList<>();
-        while (body.hasRemaining()) {
-            LogPosition position =
-                    new LogPosition(new UUID(body.getLong(), body.getLong()), body.getLong(), body.getLong());
-            long proposalTerm = body.getLong();
-            byte[] proposal = new byte[body.getInt()];
-            body.get(proposal);
-            batch.add(new LogEntry(position, proposalTerm, proposal));
-        }
-        return batch;
     }
 
     /** Flushes the store and deletes the journal. The next batch starts a new one. */

@@ -1,13 +1,14 @@
 package io.ostraka.node.apply;
 
+import io.ostraka.node.change.Change;
+import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.replication.LogEntry;
-import io.ostraka.replication.LogPosition;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.NullMarked;
 
@@ -15,11 +16,10 @@ import org.jspecify.annotations.NullMarked;
  * One applied batch in the redo log. See docs/internals/formats.md for its bytes.
  *
  * @param previous the store's cluster time before the batch
- * @param time the cluster time at which the batch became visible
+ * @param time the cluster time of the batch's last entry
  */
 @NullMarked
 public record RedoRecord(long previous, long time, List<LogEntry> entries) {
-    private static final int ENTRY_HEADER_BYTES = 44;
     private static final int MIN_BODY_BYTES = 16;
     private static final int MAX_BODY_BYTES = 256 << 20;
 
@@ -27,9 +27,37 @@ public record RedoRecord(long previous, long time, List<LogEntry> entries) {
     public int size() {
         int size = 2 * Integer.BYTES + MIN_BODY_BYTES;
         for (LogEntry entry : entries) {
-            size += ENTRY_HEADER_BYTES + entry.proposal().length;
+            size += EntryCodec.HEADER_BYTES + entry.proposal().length;
         }
         return size;
+    }
+
+    /**
+     * Returns the entries up to a cluster time, with their original times. A batch that prepares or commits a cross-shard
+     * transaction takes effect as a whole, at its last time.
+     */
+    public Optional<RedoRecord> upTo(long limit) {
+        if (Long.compareUnsigned(time, limit) <= 0) {
+            return Optional.of(this);
+        }
+        List<LogEntry> effective = entries.stream()
+                .filter(entry -> entry.proposalTerm() == entry.position().term())
+                .toList();
+        long first = time - effective.size() + 1;
+        if (Long.compareUnsigned(limit, first) < 0 || effective.stream().anyMatch(RedoRecord::isStamped)) {
+            return Optional.empty();
+        }
+        List<LogEntry> prefix = new ArrayList<>(effective.subList(0, (int) (limit - first + 1)));
+        // The reading that determined the first time may belong to an omitted entry.
+        LogEntry head = prefix.getFirst();
+        prefix.set(
+                0,
+                new LogEntry(head.position(), head.proposalTerm(), ProposalCodec.withReading(head.proposal(), first)));
+        return Optional.of(new RedoRecord(previous, limit, prefix));
+    }
+
+    private static boolean isStamped(LogEntry entry) {
+        return ProposalCodec.decode(entry.proposal()).changes().stream().anyMatch(Change.PutStamped.class::isInstance);
     }
 
     byte[] encode() {
@@ -37,14 +65,7 @@ public record RedoRecord(long previous, long time, List<LogEntry> entries) {
         int length = out.capacity() - 2 * Integer.BYTES;
         out.putInt(length).putLong(previous).putLong(time);
         for (LogEntry entry : entries) {
-            LogPosition position = entry.position();
-            out.putLong(position.incarnation().getMostSignificantBits())
-                    .putLong(position.incarnation().getLeastSignificantBits())
-                    .putLong(position.term())
-                    .putLong(position.index())
-                    .putLong(entry.proposalTerm())
-                    .putInt(entry.proposal().length)
-                    .put(entry.proposal());
+            EntryCodec.putHeader(out, entry).put(entry.proposal());
         }
         return out.putInt(checksum(out.array(), Integer.BYTES, length)).array();
     }
@@ -62,16 +83,7 @@ public record RedoRecord(long previous, long time, List<LogEntry> entries) {
         ByteBuffer body = ByteBuffer.wrap(bytes);
         long previous = body.getLong();
         long time = body.getLong();
-        List<LogEntry> entries = new ArrayList<>();
-        while (body.hasRemaining()) {
-            LogPosition position =
-                    new LogPosition(new UUID(body.getLong(), body.getLong()), body.getLong(), body.getLong());
-            long proposalTerm = body.getLong();
-            byte[] proposal = new byte[body.getInt()];
-            body.get(proposal);
-            entries.add(new LogEntry(position, proposalTerm, proposal));
-        }
-        return new RedoRecord(previous, time, entries);
+        return new RedoRecord(previous, time, EntryCodec.decode(body));
     }
 
     private static int checksum(byte[] bytes, int offset, int length) {

@@ -70,9 +70,15 @@ public final class SnapshotHistory {
         this.maxBytes = maxBytes;
     }
 
-    /** Adds the newest state. Takes ownership of {@code store}. */
-    synchronized void add(ReadView store, AppliedState state) {
-        if (state.time() == 0 || snapshots.containsKey(state.time())) {
+    /**
+     * Adds the newest state. Takes ownership of {@code store}.
+     *
+     * @param visibleFrom the earliest time at which reads get this state
+     */
+    synchronized void add(ReadView store, AppliedState state, long visibleFrom) {
+        if (state.time() == 0
+                || (!snapshots.isEmpty()
+                        && snapshots.lastEntry().getValue().state.time() == state.time())) {
             store.close();
             return;
         }
@@ -81,7 +87,7 @@ public final class SnapshotHistory {
                 && !snapshots.lastEntry().getValue().state.catalog().equals(state.catalog())) {
             size += (long) COLLECTION_BYTES * state.catalog().all().size();
         }
-        snapshots.put(state.time(), new Snapshot(store, state, size));
+        snapshots.put(visibleFrom, new Snapshot(store, state, size));
         bytes += size;
         while (bytes > maxBytes && snapshots.size() > 1) {
             removeOldest();

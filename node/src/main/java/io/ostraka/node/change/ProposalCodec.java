@@ -173,6 +173,11 @@ public final class ProposalCodec {
         return begun(new ProposalSource(bytes));
     }
 
+    /** Returns a copy of a proposal with another clock reading. */
+    public static byte[] withReading(byte[] bytes, long reading) {
+        return ByteBuffer.wrap(bytes.clone()).putLong(1, reading).array();
+    }
+
     private static long begun(ProposalSource source) {
         byte version = source.raw();
         if (version != VERSION) {

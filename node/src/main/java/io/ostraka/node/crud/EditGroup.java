@@ -227,7 +227,11 @@ final class EditGroup implements WaitingEdits.Candidate {
             if (along.isEmpty()) {
                 return;
             }
-            var _ = fate.whenComplete((known, failure) -> along.forEach(each -> each.tell(known, failure)));
+            var _ = fate.whenComplete((known, failure) -> {
+                for (int i = 0; i < along.size(); i++) {
+                    along.get(i).tell(known, failure, i + 1);
+                }
+            });
         }
     }
 

@@ -82,7 +82,7 @@ public final class Editor {
             Optional<Supplier<RawDocument>> upsert,
             StatementRecorder recorded,
             Operation operation) {
-        ReservedCollections.checkWritable(namespace);
+        startStatement(namespace, operation);
         // With a limit of one, a sort holds only one document.
         Selection first = new Selection(selection.query().limited(1), selection.test(), selection.context());
         Optional<Transaction> transaction = transactions.of(operation);
@@ -179,10 +179,16 @@ public final class Editor {
      */
     public List<EditOutcome> together(
             Namespace namespace, List<One> statements, StatementRecorder recorded, Operation operation) {
-        ReservedCollections.checkWritable(namespace);
+        startStatement(namespace, operation);
         try (PresentView present = recorded.session().present(parts.views())) {
             return new EditBatch(parts, namespace, recorded, present, operation).run(statements);
         }
+    }
+
+    /** A statement that changes nothing may have seen writes that are later than the operation's own. */
+    private static void startStatement(Namespace namespace, Operation operation) {
+        ReservedCollections.checkWritable(namespace);
+        operation.writes().clearTime();
     }
 
     private Optional<Row> first(Namespace namespace, Selection selection, View view, Operation operation) {
@@ -200,7 +206,7 @@ public final class Editor {
     /** Edits each matching document within a scope. */
     public EditOutcome many(
             Namespace namespace, Selection selection, Edit edit, Optional<WriteScope> within, Operation operation) {
-        ReservedCollections.checkWritable(namespace);
+        startStatement(namespace, operation);
         Optional<Transaction> transaction = transactions.of(operation);
         if (transaction.isPresent()) {
             return new TransactionWriter(parts, transaction.get(), operation).many(namespace, selection, edit, within);

@@ -69,6 +69,7 @@ public final class Proposer {
      */
     public void propose(LockSet locks, ChangeList changes, Operation operation) {
         if (changes.isEmpty()) {
+            operation.writes().clearTime();
             locks.close();
             return;
         }
@@ -167,7 +168,10 @@ public final class Proposer {
     /** Waits for the fate of changes as {@link #propose} does. */
     public void await(LockSet locks, CompletableFuture<Fate> fate, ChangeList changes, Operation operation) {
         switch (awaitFate(locks, fate, operation)) {
-            case Fate.Applied _ -> changes.applied();
+            case Fate.Applied(var _, var times) -> {
+                operation.writes().advanceTime(times.getFirst());
+                changes.applied();
+            }
             case Fate.Refused(var reason) -> {
                 changes.refused();
                 throw reason;

@@ -6,6 +6,7 @@ import io.ostraka.node.lock.LockSet;
 import io.ostraka.replication.Fate;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,9 +27,17 @@ public final class WaitingEdits {
      * @param fate completed with that of all that were proposed with it
      */
     public record Along(ChangeList changes, CompletableFuture<Fate> fate) {
-        /** @param known null where nobody will know, because of the failure */
-        public void tell(Fate known, Throwable failure) {
-            boolean unused = known == null ? fate.completeExceptionally(failure) : fate.complete(known);
+        /**
+         * Completes the outcome.
+         *
+         * @param known null after a failure
+         * @param index the position of these changes among those proposed together
+         */
+        public void tell(Fate known, Throwable failure, int index) {
+            Fate own = known instanceof Fate.Applied(var position, var times)
+                    ? new Fate.Applied(position, List.of(times.get(index)))
+                    : known;
+            boolean unused = own == null ? fate.completeExceptionally(failure) : fate.complete(own);
         }
     }
 

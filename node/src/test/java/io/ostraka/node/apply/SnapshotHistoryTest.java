@@ -71,7 +71,8 @@ class SnapshotHistoryTest {
         for (long i = 1; i <= count; i++) {
             history.add(
                     engine.read(),
-                    new AppliedState(LogPosition.start(new UUID(1, 1)), 10 * i, Catalog.EMPTY, List.of()));
+                    new AppliedState(LogPosition.start(new UUID(1, 1)), 10 * i, Catalog.EMPTY, List.of()),
+                    10 * i);
         }
         return history;
     }

@@ -7,6 +7,7 @@ import io.ostraka.replication.ReplicatedState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -130,22 +131,23 @@ final class EntryApplier extends BaseStateMachine {
             return;
         }
         LogPosition position = new LogPosition(incarnation, term, index);
-        applyOnce(state, position, entry.term(), whole.get());
-        if (entry.term() == term) {
-            fates.applied(entry.batch(), position);
-        } else {
+        List<Long> results = applyOnce(state, position, entry.term(), whole.get());
+        if (entry.term() != term) {
             fates.voided(entry.batch());
+        } else if (!results.isEmpty()) {
+            fates.applied(entry.batch(), position, results);
         }
     }
 
-    /** Applies a complete batch unless the store already contains it. */
-    static void applyOnce(ReplicatedState state, LogPosition position, long proposalTerm, byte[] batch) {
+    /** Applies a complete batch. Returns no results if the store already contains it, as after a restart or resync. */
+    static List<Long> applyOnce(ReplicatedState state, LogPosition position, long proposalTerm, byte[] batch) {
         LogPosition applied = state.applied();
-        if (!applied.incarnation().equals(position.incarnation()) || !position.isCoveredBy(applied)) {
-            state.apply(RaftEntry.proposals(batch).stream()
-                    .map(proposal -> new LogEntry(position, proposalTerm, proposal))
-                    .toList());
+        if (applied.incarnation().equals(position.incarnation()) && position.isCoveredBy(applied)) {
+            return List.of();
         }
+        return state.apply(RaftEntry.proposals(batch).stream()
+                .map(proposal -> new LogEntry(position, proposalTerm, proposal))
+                .toList());
     }
 
     private void reached(long term) {

@@ -17,23 +17,33 @@ import java.util.concurrent.CompletableFuture;
  * one that has not come when an entry of a later term is applied will never come.
  */
 final class Fates {
-    private record Waiting(long term, List<CompletableFuture<Fate>> proposals) {}
+    /** The waiter for consecutive proposals of a batch. */
+    record Waiter(CompletableFuture<Fate> fate, int proposals) {}
+
+    private record Waiting(long term, List<Waiter> waiters) {
+        List<CompletableFuture<Fate>> proposals() {
+            return waiters.stream().map(Waiter::fate).toList();
+        }
+    }
 
     private final Map<RaftEntry.Batch, Waiting> waiting = new LinkedHashMap<>();
     private long reached;
 
     synchronized int size() {
-        return waiting.values().stream()
-                .mapToInt(each -> each.proposals().size())
-                .sum();
+        return waiting.values().stream().mapToInt(each -> each.waiters().size()).sum();
     }
 
-    synchronized void add(RaftEntry.Batch batch, long term, List<CompletableFuture<Fate>> proposals) {
-        waiting.put(batch, new Waiting(term, List.copyOf(proposals)));
+    synchronized void add(RaftEntry.Batch batch, long term, List<Waiter> waiters) {
+        waiting.put(batch, new Waiting(term, List.copyOf(waiters)));
     }
 
-    void applied(RaftEntry.Batch batch, LogPosition position) {
-        end(batch, new Fate.Applied(position));
+    void applied(RaftEntry.Batch batch, LogPosition position, List<Long> results) {
+        int from = 0;
+        for (Waiter waiter : remove(batch)) {
+            int to = from + waiter.proposals();
+            waiter.fate().complete(new Fate.Applied(position, results.subList(from, to)));
+            from = to;
+        }
     }
 
     void voided(RaftEntry.Batch batch) {
@@ -45,13 +55,12 @@ final class Fates {
     }
 
     private void end(RaftEntry.Batch batch, Fate fate) {
-        Waiting ended;
-        synchronized (this) {
-            ended = waiting.remove(batch);
-        }
-        if (ended != null) {
-            ended.proposals().forEach(proposal -> proposal.complete(fate));
-        }
+        remove(batch).forEach(waiter -> waiter.fate().complete(fate));
+    }
+
+    private synchronized List<Waiter> remove(RaftEntry.Batch batch) {
+        Waiting ended = waiting.remove(batch);
+        return ended == null ? List.of() : ended.waiters();
     }
 
     /** An entry of this term was applied: what waits of earlier ones is void. */

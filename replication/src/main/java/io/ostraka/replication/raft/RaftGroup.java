@@ -317,7 +317,10 @@ public final class RaftGroup implements ReplicaGroup {
                 submit(
                         under.term(),
                         proposals,
-                        batch.stream().map(ProposalQueue.Pending::fate).toList());
+                        batch.stream()
+                                .map(pending -> new Fates.Waiter(
+                                        pending.fate(), pending.proposals().size()))
+                                .toList());
             }
         }
     }
@@ -331,7 +334,7 @@ public final class RaftGroup implements ReplicaGroup {
         return true;
     }
 
-    private void submit(long term, List<byte[]> proposals, List<CompletableFuture<Fate>> waiting) {
+    private void submit(long term, List<byte[]> proposals, List<Fates.Waiter> waiting) {
         List<RaftEntry> entries =
                 RaftEntry.of(term, origin, batches.incrementAndGet(), proposals, RaftConfig.PART_BYTES);
         RaftEntry.Batch batch = entries.getFirst().batch();
@@ -527,7 +530,7 @@ public final class RaftGroup implements ReplicaGroup {
                 onEvents(this::tell);
             }
         });
-        submit(next.term(), List.of(settings.noOp().get()), List.of(applied));
+        submit(next.term(), List.of(settings.noOp().get()), List.of(new Fates.Waiter(applied, 1)));
     }
 
     private void endLeadership() {

@@ -34,13 +34,14 @@ final class FileState implements ReplicatedState {
     }
 
     @Override
-    public synchronized void apply(List<LogEntry> entries) {
+    public synchronized List<Long> apply(List<LogEntry> entries) {
         for (LogEntry entry : entries) {
             if (entry.proposalTerm() == entry.position().term() && entry.proposal().length > 0) {
                 texts.add(new String(entry.proposal(), UTF_8));
             }
             applied = entry.position();
         }
+        return entries.stream().map(entry -> (long) entry.proposal().length).toList();
     }
 
     synchronized int restores() {

@@ -172,8 +172,9 @@ class RaftGroupTest {
             texts.add("write " + i);
             fates.add(leader.group.propose(leadership(leader), texts.getLast().getBytes(UTF_8)));
         }
-        for (CompletableFuture<Fate> fate : fates) {
-            assertThat(fate.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).isInstanceOf(Fate.Applied.class);
+        for (int i = 0; i < fates.size(); i++) {
+            Fate.Applied applied = (Fate.Applied) fates.get(i).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            assertThat(applied.results()).containsExactly((long) texts.get(i).length());
         }
         until(() -> all.stream().allMatch(node -> node.state.texts().size() == 1000));
         all.forEach(node -> assertThat(node.state.texts()).isEqualTo(texts));

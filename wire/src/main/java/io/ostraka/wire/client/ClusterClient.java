@@ -142,7 +142,7 @@ public final class ClusterClient implements AutoCloseable {
             RawDocument reply = first && started.isPresent()
                     ? started.get().reply()
                     : exchangeOnce(address, database, command, sequences, operation);
-            heard(reply);
+            heard(reply, operation);
             int size = reply.size();
             if (reply.find(ClusterProtocol.NOT_ADMITTED) != null
                     && parts.clock().nanos() - start < RequestMemory.WAIT_TIMEOUT_NANOS) {
@@ -288,14 +288,14 @@ public final class ClusterClient implements AutoCloseable {
         return all.build();
     }
 
-    private void heard(RawDocument reply) {
+    private void heard(RawDocument reply, Operation operation) {
+        RawCursor field = reply.find("$clusterTime");
+        RawDocument gossip = field != null && field.isDocument() ? field.document() : RawDocument.EMPTY;
         if (reply.get("operationTime") instanceof BsonTimestamp time) {
-            parts.time().answered(time);
+            BsonTimestamp written = gossip.get(ClusterProtocol.WRITE_TIME) instanceof BsonTimestamp own ? own : time;
+            parts.time().answered(time, written, operation);
         }
-        RawCursor gossip = reply.find("$clusterTime");
-        if (gossip != null
-                && gossip.isDocument()
-                && gossip.document().get("clusterTime") instanceof BsonTimestamp time) {
+        if (gossip.get("clusterTime") instanceof BsonTimestamp time) {
             parts.time().heard(time, true);
         }
     }

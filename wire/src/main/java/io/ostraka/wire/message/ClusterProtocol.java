@@ -46,6 +46,10 @@ public final class ClusterProtocol {
 
     /** Marks the error for a request that was discarded unread, for lack of memory, and can be sent again. */
     public static final String NOT_ADMITTED = "notAdmitted";
+
+    /** The field in a reply's {@code $clusterTime} that a router reports as the {@code operationTime} of a write. */
+    public static final String WRITE_TIME = "writeTime";
+
     /** The version of what our own processes say to each other; one byte. */
     public static final int VERSION = 1;
     /** Bytes of a nonce, and of a proof. */

@@ -1,0 +1,37 @@
+package io.ostraka.core.operation;
+
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.bson.BsonTimestamp;
+import org.jspecify.annotations.NullMarked;
+
+/** Records whether an operation may have written, and the cluster time of its last write. Thread-safe. */
+@NullMarked
+public final class OperationWrites {
+    private final AtomicLong time = new AtomicLong();
+    private volatile boolean proposed;
+
+    void markProposed() {
+        proposed = true;
+    }
+
+    boolean hasProposed() {
+        return proposed;
+    }
+
+    /** Raises the time to that of an applied write. */
+    public void advanceTime(long applied) {
+        time.accumulateAndGet(applied, (a, b) -> Long.compareUnsigned(a, b) >= 0 ? a : b);
+    }
+
+    /** Discards the time, because the operation's result may depend on later writes of others. */
+    public void clearTime() {
+        time.set(0);
+    }
+
+    /** Returns the time of the last write, if the operation has observed nothing later. */
+    public Optional<BsonTimestamp> time() {
+        long last = time.get();
+        return last == 0 ? Optional.empty() : Optional.of(new BsonTimestamp(last));
+    }
+}

@@ -1,0 +1,105 @@
+package io.ostraka.node.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Clock;
+import io.ostraka.node.catalog.CatalogChange;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.change.Change;
+import io.ostraka.node.change.Proposal;
+import io.ostraka.node.change.ProposalCodec;
+import io.ostraka.replication.LogEntry;
+import io.ostraka.replication.LogPosition;
+import io.ostraka.storage.Engine;
+import io.ostraka.storage.StorageLimits;
+import io.ostraka.storage.StorageResources;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The times that a batch's writers, snapshot reads and restores get. */
+class BatchTimesTest {
+    private static final UUID INCARNATION = new UUID(1, 1);
+    private static final CollectionEntry COLLECTION =
+            CollectionEntry.fresh(1, 2, new Namespace("d", "c"), new UUID(0, 2), new BsonDocument());
+    private static final Change STAMPED = new Change.PutStamped(
+            COLLECTION.ident(),
+            RecordId.of(1),
+            new RawBuilder().put("_id", 1).put("time", new BsonTimestamp(0)).build());
+
+    private final StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
+    private LogPosition position = LogPosition.start(INCARNATION);
+    private Engine engine;
+    private Applier applier;
+
+    @BeforeEach
+    void open(@TempDir Path root) {
+        engine = Engine.open(root.resolve("db"), resources, Engine.Journal.SYNCED);
+        applier = Applier.open(engine, new HybridClock(Clock.SYSTEM), INCARNATION);
+        applier.apply(List.of(entry(10, new Change.OfCatalog(new CatalogChange.Create(COLLECTION)))));
+    }
+
+    @AfterEach
+    void close() {
+        applier.close();
+        engine.close();
+        resources.close();
+    }
+
+    @Test
+    void eachWriteHasItsOwnTimeAndIsVisibleAtIt() {
+        assertThat(applier.apply(List.of(entry(20), entry(30), entry(25)))).containsExactly(30L, 31L, 32L);
+        assertThat(stateAt(29)).isEqualTo(10);
+        assertThat(stateAt(30)).isEqualTo(32);
+    }
+
+    @Test
+    void aBatchWithACommitTimeTakesEffectAtThatTime() {
+        List<LogEntry> batch = List.of(entry(30), entry(30, STAMPED), entry(30));
+        assertThat(applier.apply(batch)).containsExactly(32L, 32L, 32L);
+        assertThat(stateAt(31)).isEqualTo(10);
+        assertThat(stateAt(32)).isEqualTo(32);
+        RedoRecord record = new RedoRecord(10, 32, batch);
+        assertThat(record.upTo(31)).isEmpty();
+        assertThat(record.upTo(32)).contains(record);
+    }
+
+    @Test
+    void aVoidBatchKeepsTheSnapshots() {
+        applier.apply(List.of(entry(30), entry(30)));
+        applier.apply(List.of(new LogEntry(position.next(2), 1, entry(40).proposal())));
+        assertThat(applier.history().size()).isEqualTo(2);
+        assertThat(stateAt(30)).isEqualTo(31);
+    }
+
+    @Test
+    void aRestoreStopsWithinABatchAndKeepsItsTimes() {
+        RedoRecord record = new RedoRecord(10, 32, List.of(entry(20), entry(25), entry(30)));
+        assertThat(record.upTo(29)).isEmpty();
+        assertThat(record.upTo(30).orElseThrow().entries()).hasSize(1);
+        RedoRecord prefix = record.upTo(31).orElseThrow();
+        assertThat(prefix.time()).isEqualTo(31);
+        assertThat(applier.apply(prefix.entries())).containsExactly(30L, 31L);
+    }
+
+    private long stateAt(long time) {
+        SnapshotHistory.Snapshot snapshot = applier.history().acquire(time).orElseThrow();
+        snapshot.release();
+        return snapshot.state().time();
+    }
+
+    private LogEntry entry(long reading, Change... changes) {
+        position = position.next(1);
+        return new LogEntry(position, 1, ProposalCodec.encode(new Proposal(reading, List.of(changes))));
+    }
+}
