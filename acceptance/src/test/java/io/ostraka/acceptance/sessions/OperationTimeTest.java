@@ -53,6 +53,28 @@ class OperationTimeTest {
     }
 
     @Test
+    void aWriteToSeveralShardsCoversAllItsEvents(SharedCluster shared) {
+        MongoClient client = shared.client();
+        client.getDatabase("admin")
+                .runCommand(Document.parse("{shardCollection: 'operationTimes.spread', key: {_id: 'hashed'}}"));
+        MongoCollection<Document> spread = client.getDatabase("operationTimes").getCollection("spread");
+        List<Document> documents =
+                IntStream.range(0, 40).mapToObj(id -> new Document("_id", id)).toList();
+        List<Consumer<ClientSession>> writes = List.of(
+                session -> spread.insertMany(session, documents),
+                session -> spread.updateMany(session, new Document(), inc("n", 1)),
+                session -> session.withTransaction(() -> spread.deleteMany(session, new Document())));
+        try (var events = spread.watch().cursor()) {
+            for (Consumer<ClientSession> write : writes) {
+                BsonTimestamp time = timeOf(client, write);
+                for (int i = 0; i < documents.size(); i++) {
+                    assertThat(events.next().getClusterTime()).isLessThanOrEqualTo(time);
+                }
+            }
+        }
+    }
+
+    @Test
     void aBatchThatEndsWithANoOpCoversTheWriteThatItSaw(@TempDir Path folder) {
         try (OneNode node = new OneNode(folder.resolve("data"));
                 MongoClient client = node.client()) {

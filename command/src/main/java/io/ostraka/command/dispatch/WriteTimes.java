@@ -19,7 +19,7 @@ final class WriteTimes {
                 !operation.isInTransaction()
                         && reply.get("nErrors") instanceof BsonNumber errors
                         && errors.intValue() == 0;
-            case "commitTransaction" -> true;
+            case "commitTransaction", "coordinateCommitTransaction" -> true;
             default -> false;
         };
     }

@@ -180,7 +180,15 @@ final class TransactionCoordinator {
             TransactionId id, List<ShardId> participants, Optional<BsonTimestamp> commitTime, Operation operation) {
         RawBuilder command = new DecisionRequest(id, commitTime).toBuilder();
         operation.options().writeConcern().ifPresent(concern -> command.put("writeConcern", concern));
-        return shards.runOnAll(shards.existing(participants, operation), command.build(), operation).stream()
+        List<RawDocument> replies =
+                shards.runOnAll(shards.existing(participants, operation), command.build(), operation);
+        // The participants' change events are later than the commit time.
+        for (RawDocument reply : replies) {
+            if (reply.get("operationTime") instanceof BsonTimestamp applied) {
+                operation.writes().advanceTime(applied.getValue());
+            }
+        }
+        return replies.stream()
                 .map(reply -> reply.find("writeConcernError"))
                 .filter(Objects::nonNull)
                 .findFirst()
