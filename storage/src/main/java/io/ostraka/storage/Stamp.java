@@ -22,7 +22,7 @@ import java.util.UUID;
  */
 public record Stamp(int format, String program, UUID clusterId, UUID memberId, String icu) {
     /** The newest format this release reads and writes. */
-    public static final int FORMAT = 5;
+    public static final int FORMAT = 6;
 
     /** The format of a directory until its replica set enables a newer one. */
     public static final int FIRST_FORMAT = 1;
