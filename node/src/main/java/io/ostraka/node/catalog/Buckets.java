@@ -2,14 +2,14 @@ package io.ostraka.node.catalog;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.query.collation.Collation;
 import io.ostraka.query.timeseries.TimeSeries;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import org.bson.BsonArray;
-import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
 /** The {@code system.buckets} namespace of a time series: a view that shows each measurement as a bucket of one. */
@@ -19,9 +19,10 @@ public record Buckets(CollectionEntry series) {
         return namespace.collection().startsWith(TimeSeries.BUCKETS_PREFIX);
     }
 
-    /** Returns the buckets that a namespace names, if their time series exists. */
+    /** Returns the buckets that a namespace names, if their time series exists and no collection has that name. */
     public static Optional<Buckets> of(Catalog catalog, Namespace namespace) {
         return TimeSeries.behind(namespace)
+                .filter(_ -> catalog.find(namespace).isEmpty())
                 .flatMap(catalog::find)
                 .filter(CollectionEntry::isTimeSeries)
                 .map(Buckets::new);
@@ -58,12 +59,18 @@ public record Buckets(CollectionEntry series) {
         return false;
     }
 
-    CollectionEntry view() {
-        Namespace source = series.namespace();
+    /** Throws CommandNotSupportedOnView if a namespace names the buckets of a time series. */
+    public static void reject(Catalog catalog, Namespace namespace) {
+        if (of(catalog, namespace).isPresent()) {
+            throw ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW.because(
+                    "Namespace %s is a view, not a collection", namespace);
+        }
+    }
 
-        BsonDocument options = new BsonDocument("viewOn", new BsonString(source.collection()))
-                .append("pipeline", new BsonArray(List.of(layout().packStage())));
-        return CollectionEntry.shown(
-                1, new Namespace(source.database(), TimeSeries.BUCKETS_PREFIX + source.collection()), options);
+    /** Returns a view that runs a pipeline on the buckets. */
+    ResolvedView view(List<RawDocument> pipeline, Collation collation) {
+        List<RawDocument> stages = new ArrayList<>(pipeline);
+        stages.addFirst(RawDocument.of(layout().packStage()));
+        return new ResolvedView(series.namespace(), stages, collation);
     }
 }

@@ -82,10 +82,9 @@ public final class Catalog {
         return highestIdent;
     }
 
-    /** A collection or view; the buckets of a time series, too, which are nowhere listed. */
+    /** Returns a stored collection or view. */
     public Optional<CollectionEntry> find(Namespace namespace) {
-        CollectionEntry entry = byName.get(namespace.toString());
-        return entry != null ? Optional.of(entry) : Buckets.of(this, namespace).map(Buckets::view);
+        return find(namespace.toString());
     }
 
     public Optional<CollectionEntry> find(String namespace) {

@@ -1,31 +1,26 @@
 package io.ostraka.node.catalog;
 
-import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
 import io.ostraka.core.check.Check;
-import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
-import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.value.Values;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.bson.BsonArray;
-import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
 
 /**
- * One collection.
+ * A stored collection or view.
  *
  * @param ident where its records are; indexes have idents of their own
  * @param namespace its name now
@@ -42,7 +37,8 @@ public record CollectionEntry(
         BsonDocument options,
         boolean preImages,
         List<IndexEntry> indexes,
-        Optional<Ownership> ownership) {
+        Optional<Ownership> ownership)
+        implements ReadableCollection {
     /** The option that is there where change streams are to be shown documents as they were before. */
     public static final String PRE_IMAGES = "changeStreamPreAndPostImages";
 
@@ -95,12 +91,6 @@ public record CollectionEntry(
                 .toList();
     }
 
-    /** What a member shows as a collection though it is none: it has no index. */
-    public static CollectionEntry shown(int ident, Namespace namespace, BsonDocument options) {
-        UUID uuid = UUID.nameUUIDFromBytes(namespace.toString().getBytes(StandardCharsets.UTF_8));
-        return new CollectionEntry(ident, namespace, uuid, options, false, List.of(), Optional.empty());
-    }
-
     /** A new collection with its index on {@code _id}. */
     public static CollectionEntry fresh(int ident, int idIndex, Namespace namespace, UUID uuid, BsonDocument options) {
         return new CollectionEntry(
@@ -111,21 +101,6 @@ public record CollectionEntry(
                 false,
                 List.of(IndexEntry.ofId(idIndex, collation(options))),
                 Optional.empty());
-    }
-
-    /** Its bounds, for a capped collection. */
-    public Optional<Capped> capped() {
-        return Capped.of(options);
-    }
-
-    /** Whether its documents are measurements, each with a time. */
-    public boolean isTimeSeries() {
-        return options.containsKey("timeseries");
-    }
-
-    /** Whether its documents are in the order of their {@code _id}s, not in that in which they came. */
-    public boolean isClustered() {
-        return options.containsKey("clusteredIndex");
     }
 
     /** The field by whose times documents expire, if they do by the collection's own options. */
@@ -139,22 +114,6 @@ public record CollectionEntry(
                                 .getString("timeField")
                                 .getValue()
                         : "_id");
-    }
-
-    /** Whether it is a view: a name for what a pipeline makes of other collections. It has no documents. */
-    public boolean isView() {
-        return options.containsKey("viewOn");
-    }
-
-    /**
-     * Refuses a view where a collection is needed.
-     *
-     * @throws io.ostraka.core.error.CommandException 166 CommandNotSupportedOnView
-     */
-    public void checkIsCollection() {
-        if (isView()) {
-            throw COMMAND_NOT_SUPPORTED_ON_VIEW.because("Namespace %s is a view, not a collection", namespace);
-        }
     }
 
     /**
@@ -180,35 +139,6 @@ public record CollectionEntry(
 
     private static Collation collation(BsonDocument options) {
         return options.containsKey("collation") ? Collation.parse(options.getDocument("collation")) : Collation.SIMPLE;
-    }
-
-    /** How strings compare in it where a command does not say. */
-    public Collation collation() {
-        return indexes.isEmpty() ? Collation.SIMPLE : idIndex().definition().collation();
-    }
-
-    public Optional<IndexEntry> index(String name) {
-        for (IndexEntry index : indexes) {
-            if (index.name().equals(name)) {
-                return Optional.of(index);
-            }
-        }
-        return Optional.empty();
-    }
-
-    /** The hash function shared by this collection's hashed shard key and indexes; empty if it has neither. */
-    public Optional<HashVersion> hashVersion() {
-        return ownership
-                .map(Ownership::key)
-                .filter(ShardKey::hasHashed)
-                .map(ShardKey::hashVersion)
-                .or(() -> indexes.stream()
-                        .flatMap(index -> index.definition().hashVersion().stream())
-                        .findFirst());
-    }
-
-    public IndexEntry idIndex() {
-        return indexes.getFirst();
     }
 
     CollectionEntry with(Namespace next) {
@@ -266,15 +196,6 @@ public record CollectionEntry(
                 .append("indexes", all);
         ownership.ifPresent(owned -> stored.append("ownership", owned.toBson()));
         return stored;
-    }
-
-    /** The UUID as binary of subtype 4. */
-    public BsonBinary uuidValue() {
-        byte[] bytes = ByteBuffer.allocate(16)
-                .putLong(uuid.getMostSignificantBits())
-                .putLong(uuid.getLeastSignificantBits())
-                .array();
-        return new BsonBinary((byte) 4, bytes);
     }
 
     public static CollectionEntry of(BsonDocument stored) {

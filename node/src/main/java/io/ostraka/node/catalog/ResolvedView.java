@@ -43,7 +43,7 @@ public record ResolvedView(Namespace source, List<RawDocument> pipeline, Collati
     public static Optional<ResolvedView> of(Catalog catalog, Namespace namespace) {
         Optional<CollectionEntry> entry = catalog.find(namespace).filter(CollectionEntry::isView);
         if (entry.isEmpty()) {
-            return Optional.empty();
+            return Buckets.of(catalog, namespace).map(buckets -> buckets.view(List.of(), Collation.SIMPLE));
         }
         Collation collation = entry.get().collation();
         Namespace source = namespace;
@@ -58,7 +58,11 @@ public record ResolvedView(Namespace source, List<RawDocument> pipeline, Collati
             source = source(entry.get());
             entry = catalog.find(source).filter(CollectionEntry::isView);
         }
-        return Optional.of(new ResolvedView(source, pipeline, collation));
+        Optional<Buckets> buckets = Buckets.of(catalog, source);
+        return Optional.of(
+                buckets.isPresent()
+                        ? buckets.get().view(pipeline, collation)
+                        : new ResolvedView(source, pipeline, collation));
     }
 
     private static CommandException tooDeep() {

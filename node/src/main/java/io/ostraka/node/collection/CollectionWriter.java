@@ -81,7 +81,13 @@ public final class CollectionWriter {
     private boolean create(
             Namespace namespace, Definition definition, Consumer<CollectionEntry> checkExisting, Operation operation) {
         return change(namespace, operation, (term, existing, changes) -> {
-            parts.checkDdl(operation, namespace, existing);
+            parts.checkDdl(
+                    operation,
+                    namespace,
+                    existing,
+                    definition.options().isEmpty()
+                            ? ReservedCollections.Access.MAINTAIN
+                            : ReservedCollections.Access.ALTER);
             if (existing.isPresent()) {
                 checkExisting.accept(existing.get());
                 return false;
@@ -156,10 +162,10 @@ public final class CollectionWriter {
     }
 
     private boolean drop(Namespace namespace, Predicate<CollectionEntry> which, Operation operation) {
-        ReservedCollections.checkWritable(namespace);
+
         return change(namespace, operation, (_, found, changes) -> {
             Optional<CollectionEntry> existing = found.filter(which);
-            parts.checkDdl(operation, namespace, existing);
+            parts.checkDdl(operation, namespace, existing, ReservedCollections.Access.DROP);
             existing.ifPresent(entry -> {
                 changes.catalog(new CatalogChange.Drop(entry.ident()));
                 changes.command(
@@ -214,8 +220,7 @@ public final class CollectionWriter {
      * dropped.
      */
     public void rename(Namespace from, Namespace to, boolean dropTarget, Operation operation) {
-        ReservedCollections.checkWritable(from);
-        ReservedCollections.checkWritable(to);
+        parts.checkAccess(operation, to, ReservedCollections.Access.ALTER);
         Term term = parts.terms().current();
         LockSet locks = term.locks().begin().collections(List.of(), List.of(from, to), operation);
         propose(locks, operation, changes -> {
@@ -263,7 +268,7 @@ public final class CollectionWriter {
             Function<CollectionEntry, BsonDocument> options,
             BsonDocument command,
             Operation operation) {
-        ReservedCollections.checkWritable(namespace);
+
         AtomicReference<CollectionEntry> converted = new AtomicReference<>();
         var _ = change(namespace, operation, (_, existing, changes) -> {
             parts.checkDdl(operation, namespace, existing);
@@ -434,7 +439,7 @@ public final class CollectionWriter {
         }
         try (LockSet _ = parts.terms().current().locks().begin().collection(namespace, false, operation)) {
             Optional<CollectionEntry> existing = parts.views().catalog().find(namespace);
-            parts.checkDdl(operation, namespace, existing);
+            parts.checkDdl(operation, namespace, existing, ReservedCollections.Access.MAINTAIN);
             return existing.filter(condition).isPresent();
         }
     }

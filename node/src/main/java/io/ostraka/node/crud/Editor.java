@@ -138,7 +138,8 @@ public final class Editor {
             duplicate = null;
             Row row = found.get();
             Map<RecordId, RawDocument> seen = Map.of(row.id(), row.document());
-            EditGroup.Result result = group(namespace, selection, edit, false, seen, recorded, present, operation);
+            EditGroup.Result result =
+                    group(namespace, selection, edit, Optional.empty(), seen, recorded, present, operation);
             if (result.blocked()) {
                 recorded.session().await(watch);
             } else if (result.matched() == 1) {
@@ -186,8 +187,8 @@ public final class Editor {
     }
 
     /** A statement that changes nothing may have seen writes that are later than the operation's own. */
-    private static void startStatement(Namespace namespace, Operation operation) {
-        ReservedCollections.checkWritable(namespace);
+    private void startStatement(Namespace namespace, Operation operation) {
+        parts.checkAccess(operation, namespace, ReservedCollections.Access.DOCUMENTS);
         operation.writes().clearTime();
     }
 
@@ -275,7 +276,7 @@ public final class Editor {
                     row = execution.next();
                 }
                 while (!group.isEmpty()) {
-                    EditGroup.Result result = unblocked(collection.namespace(), selection, edit, group, operation);
+                    EditGroup.Result result = unblocked(collection, selection, edit, group, operation);
                     matched += result.matched();
                     modified += result.modified();
                 }
@@ -290,18 +291,26 @@ public final class Editor {
 
     /** Retries a blocked group whenever the catalog changes. */
     private EditGroup.Result unblocked(
-            Namespace namespace,
+            CollectionEntry scanned,
             Selection selection,
             Edit edit,
             Map<RecordId, RawDocument> group,
             Operation operation) {
+        Namespace namespace = scanned.namespace();
         CatalogWatch watch = parts.views().watch(operation, () -> parts.guard().waits(operation, namespace));
         while (true) {
             operation.checkAlive();
             watch.note();
             try (PresentView present = new PresentView(parts.views())) {
-                EditGroup.Result result =
-                        group(namespace, selection, edit, true, group, StatementRecorder.NOT, present, operation);
+                EditGroup.Result result = group(
+                        namespace,
+                        selection,
+                        edit,
+                        Optional.of(scanned),
+                        group,
+                        StatementRecorder.NOT,
+                        present,
+                        operation);
                 if (!result.blocked()) {
                     return result;
                 }
@@ -310,11 +319,12 @@ public final class Editor {
         }
     }
 
+    /** Edits one group. {@code scanned} is the collection in which a multi-document edit found the records. */
     private EditGroup.Result group(
             Namespace namespace,
             Selection selection,
             Edit edit,
-            boolean many,
+            Optional<CollectionEntry> scanned,
             Map<RecordId, RawDocument> seen,
             StatementRecorder recorded,
             PresentView present,
@@ -322,10 +332,13 @@ public final class Editor {
         Term term = parts.terms().current();
         LockSet locks = term.locks().begin().collection(namespace, false, operation);
         Optional<CollectionEntry> collection = parts.views().catalog().find(namespace);
+        boolean many = scanned.isPresent();
+        if (many && !scanned.map(CollectionEntry::ident).equals(collection.map(CollectionEntry::ident))) {
+            locks.close();
+            throw ErrorCode.QUERY_PLAN_KILLED.because(
+                    "Collection %s was dropped or renamed during the write", namespace);
+        }
         if (collection.isEmpty()) {
-            if (many) {
-                seen.clear();
-            }
             locks.close();
             return new EditGroup.Result(0, 0, false, Optional.empty(), Optional.empty());
         }

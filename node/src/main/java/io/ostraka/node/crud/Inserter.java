@@ -72,7 +72,7 @@ public final class Inserter {
         if (transaction.isPresent()) {
             return new TransactionWriter(parts, transaction.get(), operation).insert(namespace, documents);
         }
-        ReservedCollections.checkWritable(namespace);
+        parts.checkAccess(operation, namespace, ReservedCollections.Access.DOCUMENTS);
         Run run = new Run(namespace, documents, ordered, recorded, operation);
         run.all();
         return new InsertOutcome(run.inserted, run.last, List.copyOf(run.errors));

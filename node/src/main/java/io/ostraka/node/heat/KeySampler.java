@@ -8,7 +8,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.Catalog;
-import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,7 +43,7 @@ public final class KeySampler {
         enabled = on;
     }
 
-    public Reader reader(CollectionEntry collection) {
+    public Reader reader(ReadableCollection collection) {
         return new Reader(collection);
     }
 
@@ -51,13 +51,13 @@ public final class KeySampler {
     public final class Reader {
         private static final int MAX_BLOCK = 256;
 
-        private final CollectionEntry collection;
+        private final ReadableCollection collection;
         private @Nullable Reservoirs target;
         private long weight;
         private long remaining;
         private long picked;
 
-        private Reader(CollectionEntry collection) {
+        private Reader(ReadableCollection collection) {
             this.collection = collection;
         }
 
@@ -78,7 +78,7 @@ public final class KeySampler {
 
     /** Records an oplog entry if it is a client's write to the collection with this ident. */
     public void written(Catalog catalog, int ident, RawDocument header, RawDocument documentKey) {
-        CollectionEntry collection = enabled ? catalog.byIdent(ident).orElse(null) : null;
+        ReadableCollection collection = enabled ? catalog.byIdent(ident).orElse(null) : null;
         Reservoirs reservoirs = collection == null ? null : reservoirs(collection);
         if (collection == null || reservoirs == null) {
             return;
@@ -107,7 +107,7 @@ public final class KeySampler {
     }
 
     private static void add(
-            KeyReservoir reservoir, long weight, CollectionEntry collection, Supplier<RawDocument> document) {
+            KeyReservoir reservoir, long weight, ReadableCollection collection, Supplier<RawDocument> document) {
         try {
             reservoir.add(
                     RawDocument.of(collection.ownership().orElseThrow().key().boundOf(document.get()))
@@ -120,7 +120,7 @@ public final class KeySampler {
         }
     }
 
-    private @Nullable Reservoirs reservoirs(CollectionEntry collection) {
+    private @Nullable Reservoirs reservoirs(ReadableCollection collection) {
         if (collection.ownership().isEmpty()) {
             return null;
         }

@@ -20,6 +20,7 @@ import io.ostraka.node.view.StoredFormat;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
@@ -59,6 +60,7 @@ public final class IndexWriter {
      */
     public Created create(Namespace namespace, List<IndexDefinition> definitions, Operation operation) {
 
+        parts.checkAccess(operation, namespace, access(definitions));
         boolean createdCollection = false;
         if (parts.views().catalog().find(namespace).isEmpty()) {
             parts.guard().checkImplicitCreate(operation, namespace);
@@ -72,6 +74,17 @@ public final class IndexWriter {
         } while (!areReady(namespace, begun.others(), operation));
         return new Created(
                 before, parts.views().catalog().get(namespace).indexes().size(), createdCollection);
+    }
+
+    /** Indexes that can reject or delete documents count as an alteration of their collection. */
+    private static ReservedCollections.Access access(List<IndexDefinition> definitions) {
+        boolean harmless = definitions.stream()
+                .allMatch(index -> index.isId()
+                        || (index.isOrdered()
+                                && !index.keyPattern().toBson().containsValue(new BsonString("hashed"))
+                                && index.uniqueness() == IndexDefinition.Uniqueness.NONE
+                                && index.expireAfterSeconds().isEmpty()));
+        return harmless ? ReservedCollections.Access.MAINTAIN : ReservedCollections.Access.ALTER;
     }
 
     private void buildAll(Namespace namespace, List<Integer> building, Operation operation) {
@@ -115,7 +128,7 @@ public final class IndexWriter {
             return new Begun(building, others);
         }
         var _ = new CollectionWriter(parts).change(namespace, operation, (term, existing, changes) -> {
-            parts.checkDdl(operation, namespace, existing);
+            parts.checkDdl(operation, namespace, existing, access(definitions));
             CollectionEntry entry = present(existing, namespace);
             boolean empty;
             try (View view = parts.views().open()) {
@@ -285,7 +298,7 @@ public final class IndexWriter {
         int[] dropped = new int[1];
         var _ = new CollectionWriter(parts).change(namespace, operation, (_, existing, changes) -> {
             if (guarded) {
-                parts.checkDdl(operation, namespace, existing);
+                parts.checkDdl(operation, namespace, existing, ReservedCollections.Access.MAINTAIN);
             }
             CollectionEntry entry = present(existing, namespace);
             if (!entry.ownership().filter(owned -> owned.key().hasHashed()).isPresent()) {

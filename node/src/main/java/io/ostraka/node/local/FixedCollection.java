@@ -3,7 +3,7 @@ package io.ostraka.node.local;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.Totals;
-import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.VirtualCollection;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.view.ShownCollection;
@@ -16,7 +16,7 @@ import org.bson.BsonDocument;
 
 /** A few documents of a member, made when they are asked for. */
 public final class FixedCollection implements ShownCollection {
-    private final CollectionEntry entry;
+    private final VirtualCollection entry;
     private final Supplier<List<RawDocument>> documents;
 
     /**
@@ -24,12 +24,12 @@ public final class FixedCollection implements ShownCollection {
      * @param number of its own, among those shown
      */
     public FixedCollection(String name, int number, BsonDocument options, Supplier<List<RawDocument>> documents) {
-        entry = CollectionEntry.shown(Change.OPLOG - number, new Namespace("local", name), options);
+        entry = new VirtualCollection(Change.OPLOG - number, new Namespace("local", name), options);
         this.documents = documents;
     }
 
     @Override
-    public CollectionEntry entry() {
+    public VirtualCollection entry() {
         return entry;
     }
 

@@ -4,7 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.Totals;
-import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.VirtualCollection;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.OplogReader;
@@ -41,10 +41,10 @@ public final class Oplog implements ShownCollection {
     }
 
     @Override
-    public CollectionEntry entry() {
+    public VirtualCollection entry() {
         BsonDocument options =
                 new BsonDocument("capped", BsonBoolean.TRUE).append("size", new BsonInt64(bytes.getAsLong()));
-        return CollectionEntry.shown(Change.OPLOG, NAME, options);
+        return new VirtualCollection(Change.OPLOG, NAME, options);
     }
 
     @Override

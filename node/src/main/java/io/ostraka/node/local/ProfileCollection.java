@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.VirtualCollection;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.view.ShownCollection;
 import io.ostraka.node.view.TailedSource;
@@ -18,7 +19,7 @@ import org.bson.BsonInt64;
 
 /** {@code system.profile} of one database: the newest entries, in memory. Safe for many threads. */
 final class ProfileCollection implements ShownCollection {
-    private final CollectionEntry entry;
+    private final VirtualCollection entry;
     private final CollectionEntry.Capped bounds;
     private final Deque<RawDocument> entries = new ArrayDeque<>();
     private long bytes;
@@ -26,7 +27,7 @@ final class ProfileCollection implements ShownCollection {
 
     /** @param options those of a capped collection */
     ProfileCollection(int ident, Namespace namespace, BsonDocument options) {
-        entry = CollectionEntry.shown(ident, namespace, options);
+        entry = new VirtualCollection(ident, namespace, options);
         bounds = entry.capped().orElseThrow();
     }
 
@@ -44,7 +45,7 @@ final class ProfileCollection implements ShownCollection {
     }
 
     @Override
-    public CollectionEntry entry() {
+    public VirtualCollection entry() {
         return entry;
     }
 

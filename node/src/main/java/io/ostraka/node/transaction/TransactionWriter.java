@@ -137,7 +137,7 @@ public final class TransactionWriter {
 
     /** Locks a collection for writing, and creates it if it is missing. */
     private CollectionEntry writable(Namespace namespace) {
-        ReservedCollections.checkWritable(namespace);
+        parts.checkAccess(operation, namespace, ReservedCollections.Access.DOCUMENTS);
         Optional<CollectionEntry> found = found(namespace);
         if (found.isEmpty()) {
             parts.guard().checkImplicitCreate(operation, namespace);

@@ -1,7 +1,6 @@
 package io.ostraka.node.view;
 
-import io.ostraka.node.catalog.Buckets;
-import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.column.BlockQuery;
 import io.ostraka.query.column.MeasurementBlock;
 import io.ostraka.query.execute.Execution;
@@ -9,6 +8,7 @@ import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.stage.Stage;
+import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.storage.BlockVersion;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
@@ -34,16 +34,16 @@ final class BlockPlanner {
     private static final int MIN_SELECTIVITY = 256;
 
     private final View view;
-    private final CollectionEntry collection;
+    private final ReadableCollection collection;
     private final Selection selection;
 
-    private BlockPlanner(View view, CollectionEntry collection, Selection selection) {
+    private BlockPlanner(View view, ReadableCollection collection, Selection selection) {
         this.view = view;
         this.collection = collection;
         this.selection = selection;
     }
 
-    static Optional<PipelinePlan> plan(View view, CollectionEntry collection, Selection selection, Pipeline rest) {
+    static Optional<PipelinePlan> plan(View view, ReadableCollection collection, Selection selection, Pipeline rest) {
         FindQuery query = selection.query();
         if (!collection.isTimeSeries()
                 || rest.stages().isEmpty()
@@ -55,7 +55,7 @@ final class BlockPlanner {
             return Optional.empty();
         }
         BlockPlanner planner = new BlockPlanner(view, collection, selection);
-        return BlockQuery.of(new Buckets(collection).layout(), query.filter(), group)
+        return BlockQuery.of(TimeSeries.of(collection.options().getDocument("timeseries")), query.filter(), group)
                 .flatMap(planner::cover)
                 .filter(planner::isCheaper)
                 .map(plan -> new PipelinePlan(

@@ -3,8 +3,8 @@ package io.ostraka.node.view;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
-import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.heat.KeySampler;
 import io.ostraka.query.execute.BlockSource;
 import io.ostraka.query.index.IndexDefinition;
@@ -32,17 +32,17 @@ public final class CollectionSource implements TailedSource {
     private long ownershipChecks;
     private boolean ownsAll;
     private final View view;
-    private final CollectionEntry collection;
+    private final ReadableCollection collection;
     private final boolean counted;
     private final KeySampler.Reader sampler;
     private final Set<Integer> used = new HashSet<>(4); // each counts once for a plan, however many ranges it has
 
-    public CollectionSource(View view, CollectionEntry collection) {
+    public CollectionSource(View view, ReadableCollection collection) {
         this(view, collection, true);
     }
 
     /** @param counted whether the plan counts as one that uses its indexes */
-    CollectionSource(View view, CollectionEntry collection, boolean counted) {
+    CollectionSource(View view, ReadableCollection collection, boolean counted) {
         this.view = view;
         this.collection = collection;
         this.counted = counted;
@@ -50,7 +50,7 @@ public final class CollectionSource implements TailedSource {
     }
 
     /** The indexes a plan may use. */
-    public static List<PlannedIndex> indexes(CollectionEntry collection) {
+    public static List<PlannedIndex> indexes(ReadableCollection collection) {
         List<PlannedIndex> ready = new ArrayList<>(collection.indexes().size());
         for (IndexEntry index : collection.indexes()) {
             if (index.isReady() && index.hasCurrentKeys()) {
@@ -61,7 +61,7 @@ public final class CollectionSource implements TailedSource {
     }
 
     /** What the indexes are that a plan may use. */
-    public static List<IndexDefinition> definitions(Optional<CollectionEntry> collection) {
+    public static List<IndexDefinition> definitions(Optional<ReadableCollection> collection) {
         return collection
                 .map(entry ->
                         indexes(entry).stream().map(PlannedIndex::definition).toList())

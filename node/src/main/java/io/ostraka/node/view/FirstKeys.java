@@ -1,7 +1,7 @@
 package io.ostraka.node.view;
 
-import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.index.IndexKeys;
 import io.ostraka.storage.IndexStore;
 import java.util.Arrays;
@@ -11,12 +11,12 @@ import java.util.Arrays;
  * first of them stands for it. Keeps nothing, so a walk may go on anywhere.
  */
 public final class FirstKeys {
-    private final CollectionEntry collection;
+    private final ReadableCollection collection;
     private final boolean several;
     private final IndexKeys keys;
 
     /** @param index one in which every document is, of the values of fields */
-    public FirstKeys(CollectionEntry collection, IndexEntry index) {
+    public FirstKeys(ReadableCollection collection, IndexEntry index) {
         this.collection = collection;
         this.several = index.multikey() != 0;
         this.keys = IndexKeys.of(index.definition().fields());

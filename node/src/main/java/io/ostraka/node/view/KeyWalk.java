@@ -8,8 +8,8 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardKey;
-import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Rows;
 import java.util.Arrays;
@@ -24,7 +24,7 @@ import org.bson.BsonValue;
  */
 public final class KeyWalk implements AutoCloseable {
     private final View view;
-    private final CollectionEntry collection;
+    private final ReadableCollection collection;
     private final ShardKey key;
     private final IndexEntry index;
     private final IndexStore store;
@@ -41,7 +41,7 @@ public final class KeyWalk implements AutoCloseable {
      * @param range of the key's bytes
      * @throws io.ostraka.core.error.CommandException 27 IndexNotFound where no index begins with the key
      */
-    public KeyWalk(View view, CollectionEntry collection, ShardKey key, KeyRange range) {
+    public KeyWalk(View view, ReadableCollection collection, ShardKey key, KeyRange range) {
         this.view = view;
         this.collection = collection;
         this.key = key;
@@ -56,7 +56,7 @@ public final class KeyWalk implements AutoCloseable {
     }
 
     /** What is meant by a key that a client names: with its defaults, if the collection is sharded by it. */
-    public static ShardKey keyOf(CollectionEntry collection, ShardKey named) {
+    public static ShardKey keyOf(ReadableCollection collection, ShardKey named) {
         return collection
                 .ownership()
                 .map(Ownership::key)
@@ -66,7 +66,7 @@ public final class KeyWalk implements AutoCloseable {
     }
 
     /** A ready index that begins with the key, without arrays in it. */
-    public static Optional<IndexEntry> supporting(CollectionEntry collection, ShardKey key) {
+    public static Optional<IndexEntry> supporting(ReadableCollection collection, ShardKey key) {
         return collection.indexes().stream()
                 .filter(each -> each.isReady()
                         && each.isSingleIn(key.size())

@@ -4,8 +4,8 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
-import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.storage.KeyLookup;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,13 +29,13 @@ public final class Lookup {
     }
 
     /** The same as {@link #byId} where it is a query's plan: it counts as a use of the index. */
-    static Optional<Found> planned(View view, CollectionEntry collection, KeyString id) {
+    static Optional<Found> planned(View view, ReadableCollection collection, KeyString id) {
         view.used(collection.idIndex());
         return byId(view, collection, id);
     }
 
     /** The same as {@link #all} where it is a query's plan. */
-    public static List<Found> allPlanned(View view, CollectionEntry collection, KeyString id) {
+    public static List<Found> allPlanned(View view, ReadableCollection collection, KeyString id) {
         view.used(collection.idIndex());
         List<Found> all = all(view, collection, id);
         for (Found found : all) {
@@ -48,12 +48,12 @@ public final class Lookup {
      * Whether no two documents here have one {@code _id}. Shards do not know each other's, and where the shard key is another
      * field a move may bring two together.
      */
-    public static boolean isUnique(CollectionEntry collection) {
+    public static boolean isUnique(ReadableCollection collection) {
         return collection.ownership().map(ownership -> ownership.key().isOfId()).orElse(true);
     }
 
     /** All owned documents of an {@code _id}. */
-    public static List<Found> all(View view, CollectionEntry collection, KeyString id) {
+    public static List<Found> all(View view, ReadableCollection collection, KeyString id) {
         if (isUnique(collection)) {
             return byId(view, collection, id).stream().toList();
         }
@@ -70,7 +70,7 @@ public final class Lookup {
     }
 
     /** The owned document of an {@code _id}; any of them where it is not {@linkplain #isUnique unique}. */
-    public static Optional<Found> byId(View view, CollectionEntry collection, KeyString id) {
+    public static Optional<Found> byId(View view, ReadableCollection collection, KeyString id) {
         Optional<Found> guessed = guessed(view, collection, id);
         if (guessed.isPresent()) {
             return guessed;
@@ -94,7 +94,7 @@ public final class Lookup {
      * The document where this {@code _id} was found last, if it still is the one. Strings under a collation have keys that do not
      * come from the document alone, and are looked for in the index.
      */
-    private static Optional<Found> guessed(View view, CollectionEntry collection, KeyString id) {
+    private static Optional<Found> guessed(View view, ReadableCollection collection, KeyString id) {
         if (!collection.collation().isSimple()) {
             return Optional.empty();
         }

@@ -2,8 +2,8 @@ package io.ostraka.node.view;
 
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Ownership;
-import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.index.IndexKeyRange;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +23,7 @@ final class OrphanCheck {
     private final AtomicReferenceArray<@Nullable Confirmed> confirmed = new AtomicReferenceArray<>(256);
 
     @SuppressWarnings("ReferenceEquality") // Comparing all chunks would cost more than the filter.
-    boolean hasNoOrphans(View view, CollectionEntry collection, Ownership ownership) {
+    boolean hasNoOrphans(View view, ReadableCollection collection, Ownership ownership) {
         if (view.totals(collection).unowned() != 0) {
             return false;
         }

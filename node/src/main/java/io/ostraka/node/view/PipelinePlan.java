@@ -1,6 +1,6 @@
 package io.ostraka.node.view;
 
-import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.plan.GroupSkipPlanner;
 import io.ostraka.query.plan.PlanNode;
@@ -19,14 +19,15 @@ import org.jspecify.annotations.NullMarked;
 public record PipelinePlan(PlanNode plan, Pipeline rest) {
 
     /** Returns empty if the query's own plan should be used. */
-    public static Optional<PipelinePlan> of(View view, CollectionEntry collection, Selection selection, Pipeline rest) {
+    public static Optional<PipelinePlan> of(
+            View view, ReadableCollection collection, Selection selection, Pipeline rest) {
         return RandomSample.draw(view, collection, selection, rest)
                 .or(() -> BlockPlanner.plan(view, collection, selection, rest))
                 .or(() -> skipWithinGroups(view, collection, selection, rest));
     }
 
     private static Optional<PipelinePlan> skipWithinGroups(
-            View view, CollectionEntry collection, Selection selection, Pipeline rest) {
+            View view, ReadableCollection collection, Selection selection, Pipeline rest) {
         if (rest.stages().isEmpty()
                 || !(rest.stages().getFirst() instanceof Stage.Group group)
                 || !GroupSkipPlanner.accepts(selection.query(), group)

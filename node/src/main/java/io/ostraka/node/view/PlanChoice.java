@@ -1,7 +1,7 @@
 package io.ostraka.node.view;
 
-import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.execute.Trial;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.plan.PlanCache;
@@ -39,7 +39,7 @@ public record PlanChoice(
 
     /** @param plans at least one, the likeliest first */
     static PlanChoice of(
-            List<PlanNode> plans, FindQuery query, View view, CollectionEntry collection, RunContext context) {
+            List<PlanNode> plans, FindQuery query, View view, ReadableCollection collection, RunContext context) {
         if (plans.size() == 1) {
             return only(plans.getFirst());
         }

@@ -1,7 +1,7 @@
 package io.ostraka.node.view;
 
 import io.ostraka.core.key.RecordId;
-import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.plan.FindQuery;
@@ -31,7 +31,7 @@ final class RandomSample {
     private RandomSample() {}
 
     /** Returns empty if the pipeline does not start with a small sample of a whole collection. */
-    static Optional<PipelinePlan> draw(View view, CollectionEntry collection, Selection selection, Pipeline rest) {
+    static Optional<PipelinePlan> draw(View view, ReadableCollection collection, Selection selection, Pipeline rest) {
         FindQuery query = selection.query();
         if (rest.stages().isEmpty()
                 || !(rest.stages().getFirst() instanceof Stage.Sample sample)

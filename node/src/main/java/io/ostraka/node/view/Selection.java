@@ -7,7 +7,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.ShardKey;
-import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.execute.Row;
 import io.ostraka.query.execute.Source;
@@ -53,7 +53,7 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     }
 
     /** The plan on a collection, which leaves out what this shard does not own. */
-    public PlanChoice choose(View view, CollectionEntry collection) {
+    public PlanChoice choose(View view, ReadableCollection collection) {
         List<PlannedIndex> indexes = CollectionSource.indexes(collection);
         Optional<List<PlannedIndex>> set = set(collection, indexes);
         Optional<List<PlannedIndex>> allowed =
@@ -69,7 +69,7 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     }
 
     /** Where an operator wants to hear of queries that lack an index; those that want everything lack none. */
-    private void checkIndexed(PlanChoice choice, CollectionEntry collection) {
+    private void checkIndexed(PlanChoice choice, ReadableCollection collection) {
         if (context.limits().indexedOnly()
                 && !query.filter().equals(Filter.EVERYTHING)
                 && !collection.namespace().isSystem()
@@ -82,7 +82,7 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     }
 
     /** Runs it for the different values of a path; rows hold at least those. */
-    public Execution openDistinct(View view, CollectionEntry collection, FieldPath path) {
+    public Execution openDistinct(View view, ReadableCollection collection, FieldPath path) {
         Optional<PlanNode> scan = distinct(view, collection, path);
         return scan.isPresent()
                 ? Execution.open(scan.get(), new CollectionSource(view, collection), context)
@@ -90,7 +90,7 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     }
 
     /** The plan by an index alone, where there is one. */
-    public Optional<PlanNode> distinct(View view, CollectionEntry collection, FieldPath path) {
+    public Optional<PlanNode> distinct(View view, ReadableCollection collection, FieldPath path) {
         List<PlannedIndex> indexes = CollectionSource.indexes(collection);
         return Planner.distinct(
                 query,
@@ -101,7 +101,7 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     }
 
     /** The indexes an administrator has left to this query, if he has said so. */
-    private Optional<List<PlannedIndex>> set(CollectionEntry collection, List<PlannedIndex> indexes) {
+    private Optional<List<PlannedIndex>> set(ReadableCollection collection, List<PlannedIndex> indexes) {
         return context.indexes()
                 .of(collection.namespace().toString())
                 .map(allowed -> indexes.stream()
@@ -110,7 +110,7 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     }
 
     /** The filter as the collection understands it: for documents that are read again under a lock. */
-    public DocumentTest test(CollectionEntry collection) {
+    public DocumentTest test(ReadableCollection collection) {
         if (!TextFilters.isIn(query.filter())) {
             return test;
         }
@@ -123,16 +123,16 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     }
 
     /** Runs it. The View stays its owner's and must outlive what is returned. */
-    public Execution open(View view, CollectionEntry collection) {
+    public Execution open(View view, ReadableCollection collection) {
         return open(view, collection, query.metadata());
     }
 
     /** The same for who reads the keys of its index alone. */
-    public Execution openForKeys(View view, CollectionEntry collection) {
+    public Execution openForKeys(View view, ReadableCollection collection) {
         return open(view, collection, EnumSet.of(Metadata.INDEX_KEY));
     }
 
-    private Execution open(View view, CollectionEntry collection, Set<Metadata> told) {
+    private Execution open(View view, ReadableCollection collection, Set<Metadata> told) {
         Optional<ShownCollection> shown = view.shown(collection);
         if (shown.isPresent()) {
             return openNatural(shown.get().source(view, query.filter()), collection);
@@ -153,7 +153,7 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
      *
      * @param collection what the source is of
      */
-    public Execution openNatural(Source source, CollectionEntry collection) {
+    public Execution openNatural(Source source, ReadableCollection collection) {
         boolean asked = query.hint()
                 .filter(hint -> SortPattern.naturalDirection(hint) != 0)
                 .isPresent();
@@ -164,7 +164,7 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     }
 
     /** The first document. By {@code {_id: value}} alone it is looked up as its plan would, without making one. */
-    public Optional<Row> first(View view, CollectionEntry collection) {
+    public Optional<Row> first(View view, ReadableCollection collection) {
         Optional<KeyString> id = id(collection);
         if (id.isPresent()) {
             context.interruption().began(Work.BY_ID);
@@ -176,7 +176,7 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     }
 
     /** What is looked for, where nothing but an {@code _id} is asked for. */
-    private Optional<KeyString> id(CollectionEntry collection) {
+    private Optional<KeyString> id(ReadableCollection collection) {
         boolean plain = query.hint().isEmpty() && query.projection().isEmpty() && query.skip() == 0;
         if (plain
                 && query.filter() instanceof Filter.Field(var path, ValueTest.Compare(var comparison, var value))
@@ -193,7 +193,7 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     }
 
     /** What tells whether a document is owned: with defaults only it itself, as index keys do not tell null from missing. */
-    private static Optional<List<IndexField>> shardKey(CollectionEntry collection) {
+    private static Optional<List<IndexField>> shardKey(ReadableCollection collection) {
         if (collection.ownership().isEmpty()) {
             return Optional.empty();
         }

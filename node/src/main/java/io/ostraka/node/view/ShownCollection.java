@@ -2,7 +2,7 @@ package io.ostraka.node.view;
 
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.Totals;
-import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.VirtualCollection;
 import io.ostraka.query.filter.Filter;
 
 /**
@@ -16,7 +16,7 @@ public interface ShownCollection {
     }
 
     /** What it looks like; its ident is that of no collection. */
-    CollectionEntry entry();
+    VirtualCollection entry();
 
     /**
      * Its documents at the moment of a View.

@@ -5,7 +5,7 @@ import static io.ostraka.core.error.ErrorCode.QUERY_PLAN_KILLED;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
-import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.execute.Source;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.index.IndexDefinition;
@@ -17,11 +17,11 @@ import java.util.Optional;
  * looked at, whether it is one that is wanted or not. One thread at a time.
  */
 public final class Tail {
-    private final CollectionEntry collection;
+    private final ReadableCollection collection;
     private Optional<RecordId> last = Optional.empty();
 
     /** @param collection as it was when the tail was opened */
-    public Tail(CollectionEntry collection) {
+    public Tail(ReadableCollection collection) {
         this.collection = collection;
     }
 
@@ -31,11 +31,11 @@ public final class Tail {
     }
 
     /** The collection as it is in a View. @throws io.ostraka.core.error.CommandException 175 QueryPlanKilled if it is gone */
-    public CollectionEntry present(View view) {
+    public ReadableCollection present(View view) {
         if (view.shown(collection).isPresent()) {
             return collection;
         }
-        CollectionEntry now = view.catalog()
+        ReadableCollection now = view.catalog()
                 .byIdent(collection.ident())
                 .orElseThrow(() -> QUERY_PLAN_KILLED.because("collection dropped. UUID %s", collection.uuid()));
         if (!now.namespace().equals(collection.namespace())) {
@@ -52,7 +52,7 @@ public final class Tail {
      * @param filter what documents are held against
      * @throws io.ostraka.core.error.CommandException 136 CappedPositionLost if the record there is deleted: others may be, unseen
      */
-    public Source source(View view, CollectionEntry now, Filter filter) {
+    public Source source(View view, ReadableCollection now, Filter filter) {
         TailedSource source = view.shown(now)
                 .map(shown -> shown.source(view, filter))
                 .orElseGet(() -> new CollectionSource(view, now));

@@ -10,6 +10,7 @@ import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.heat.KeySampler;
 import io.ostraka.query.plan.PlanCache;
@@ -75,15 +76,21 @@ public final class View implements AutoCloseable {
         return state.time();
     }
 
+    /** Returns a stored collection or view. */
     public Optional<CollectionEntry> find(Namespace namespace) {
-        Optional<CollectionEntry> found = state.catalog().find(namespace);
+        return state.catalog().find(namespace);
+    }
+
+    /** Returns a stored or virtual collection for a query. */
+    public Optional<ReadableCollection> readable(Namespace namespace) {
+        Optional<ReadableCollection> found = find(namespace).map(ReadableCollection.class::cast);
         return found.isPresent() || shown.isEmpty()
                 ? found
                 : Optional.ofNullable(shown.get(namespace)).map(ShownCollection::entry);
     }
 
     /** What is shown as this collection, if it is none. */
-    public Optional<ShownCollection> shown(CollectionEntry collection) {
+    public Optional<ShownCollection> shown(ReadableCollection collection) {
         return shown.isEmpty()
                 ? Optional.empty()
                 : Optional.ofNullable(shown.get(collection.namespace()))
@@ -91,13 +98,13 @@ public final class View implements AutoCloseable {
     }
 
     /** A document by its RecordId, owned or not. */
-    public Optional<RawDocument> document(CollectionEntry collection, RecordId id) {
+    public Optional<RawDocument> document(ReadableCollection collection, RecordId id) {
         byte[] bytes = new RecordStore(collection.ident()).get(store, id);
         return bytes == null ? Optional.empty() : Optional.of(RawDocument.of(bytes));
     }
 
     /** The counters of a collection. */
-    public Totals totals(CollectionEntry collection) {
+    public Totals totals(ReadableCollection collection) {
         return shown(collection)
                 .map(each -> each.totals(this))
                 .orElseGet(() -> MetaRows.totals(store, collection.ident()));
@@ -109,7 +116,7 @@ public final class View implements AutoCloseable {
     }
 
     /** All records in RecordId order, owned or not; before the first. */
-    public Rows records(CollectionEntry collection) {
+    public Rows records(ReadableCollection collection) {
         return new RecordStore(collection.ident()).rows(store);
     }
 
@@ -131,7 +138,7 @@ public final class View implements AutoCloseable {
     }
 
     /** A plan reads a collection without an index. */
-    void scanned(CollectionEntry collection, boolean tailable) {
+    void scanned(ReadableCollection collection, boolean tailable) {
         learned.scans().began(collection.ident(), tailable);
     }
 
@@ -156,7 +163,7 @@ public final class View implements AutoCloseable {
     }
 
     /** Whether this shard owns a document: always, where the collection's placement is not tracked. */
-    public static boolean owns(CollectionEntry collection, RawDocument document) {
+    public static boolean owns(ReadableCollection collection, RawDocument document) {
         return collection
                 .ownership()
                 .map(ownership -> ownership.owns(ownership.key().keyOf(document)))
@@ -169,14 +176,14 @@ public final class View implements AutoCloseable {
     }
 
     /** Whether this shard is known to own every document of the collection in this snapshot. */
-    public boolean hasNoOrphans(CollectionEntry collection) {
+    public boolean hasNoOrphans(ReadableCollection collection) {
         return collection
                 .ownership()
                 .map(ownership -> learned.orphans().hasNoOrphans(this, collection, ownership))
                 .orElse(true);
     }
 
-    KeySampler.Reader sampler(CollectionEntry collection) {
+    KeySampler.Reader sampler(ReadableCollection collection) {
         return learned.keys().reader(collection);
     }
 

@@ -115,14 +115,30 @@ public record WriteParts(
 
     /** Checks that a write may run on this collection. The caller holds the collection lock. */
     public void checkWrite(Operation operation, Namespace namespace, Optional<CollectionEntry> collection) {
+        checkAccess(operation, namespace, ReservedCollections.Access.DOCUMENTS);
         guard.check(operation, namespace, collection);
         checkUuid(operation, namespace, collection);
     }
 
     /** Checks that a DDL operation may run on this collection. The caller holds the collection lock. */
     public void checkDdl(Operation operation, Namespace namespace, Optional<CollectionEntry> collection) {
+        checkDdl(operation, namespace, collection, ReservedCollections.Access.ALTER);
+    }
+
+    /** Checks a DDL operation that some reserved collections allow. */
+    public void checkDdl(
+            Operation operation,
+            Namespace namespace,
+            Optional<CollectionEntry> collection,
+            ReservedCollections.Access access) {
+        checkAccess(operation, namespace, access);
         guard.checkChange(operation, namespace, collection);
         checkUuid(operation, namespace, collection);
+    }
+
+    /** Rejects a client's change of a reserved collection. It needs no lock. */
+    public void checkAccess(Operation operation, Namespace namespace, ReservedCollections.Access access) {
+        ReservedCollections.check(this, operation, namespace, access);
     }
 
     private void checkUuid(Operation operation, Namespace namespace, Optional<CollectionEntry> collection) {

@@ -20,12 +20,14 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.router.gather.BucketNamespace;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.DatabasePlacement;
 import io.ostraka.router.routing.Routing;
 import java.util.List;
+import java.util.Optional;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -102,6 +104,12 @@ final class CollectionCommands {
         if (ConfigPassage.concerns(namespace.database())) {
             ConfigWrites.checkOpen(namespace.database(), namespace.collection());
             return config.run(operation, false);
+        }
+        Optional<BucketNamespace> buckets = BucketNamespace.resolve(services, namespace, operation);
+        if (buckets.isPresent()) {
+            Namespace series = buckets.get().series();
+            BsonDocument body = operation.request().toBson().append("drop", new BsonString(series.collection()));
+            return drop(series, operation.part("drop", RawDocument.of(body), operation.options()));
         }
         RawDocument done = RawDocument.of(new BsonDocument("ns", new BsonString(namespace.toString())));
         if (dropTracked(namespace, operation)) {

@@ -12,6 +12,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.NamespaceKind;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import java.util.Collection;
@@ -32,30 +33,6 @@ import org.bson.BsonValue;
  */
 final class ConfigWrites {
     private static final Set<String> SWITCHES = Set.of("noBalance", "enableAutoMerge");
-
-    /** What the config servers and members keep; other names are the user's, who may write what he likes there. */
-    private static final Set<String> CATALOG = Set.of(
-            "actionlog",
-            "changelog",
-            "chunks",
-            "collections",
-            "coordinators",
-            "databases",
-            "decidedTransactions",
-            "donations",
-            "mongos",
-            "movePlans",
-            "placementHistory",
-            "preparedParts",
-            "transaction_coordinators",
-            "preparedTransactions",
-            "rangeDeletions",
-            "receipts",
-            "reshardingOperations",
-            "shards",
-            "transactionParts",
-            "transactions",
-            "version");
 
     /** Collections whose rows people write, after the config servers have looked at them. */
     private static final Set<String> CHECKED = Set.of("settings", "tags");
@@ -126,9 +103,9 @@ final class ConfigWrites {
     }
 
     static void checkOpen(String database, String collection) {
-        boolean kept = CATALOG.contains(collection)
-                || collection.startsWith("system.")
-                || collection.startsWith("localResharding");
+        NamespaceKind kind = NamespaceKind.of(new Namespace(database, collection));
+        boolean kept =
+                kind == NamespaceKind.SHARDING || kind == NamespaceKind.INTERNAL || collection.startsWith("system.");
         if (database.equals("config") && kept) {
             throw COMMAND_NOT_SUPPORTED.because(
                     "Cannot write directly to config.%s. Use the sh.* commands to change cluster metadata.",

@@ -29,8 +29,12 @@ public record BucketNamespace(Namespace series, TimeSeries layout) {
             RawDocument list = new RawBuilder()
                     .put("listCollections", 1)
                     .openDocument("filter")
-                    .put("name", series.collection())
-                    .put("type", "timeseries")
+                    .openDocument("name")
+                    .openArray("$in")
+                    .put("0", series.collection())
+                    .put("1", namespace.collection())
+                    .close()
+                    .close()
                     .close()
                     .build();
             return routing.shards().stream()
@@ -38,12 +42,14 @@ public record BucketNamespace(Namespace series, TimeSeries layout) {
                     .map(shard -> services.shards()
                             .get(shard, operation)
                             .run(series.database(), list, Map.of(), true, operation))
-                    .flatMap(reply -> reply.toBson().getDocument("cursor").getArray("firstBatch").stream()
-                            .findFirst())
+                    .map(reply -> reply.toBson().getDocument("cursor").getArray("firstBatch"))
+                    // Earlier releases could store an ordinary collection under the name of the buckets.
+                    .filter(found -> found.size() == 1)
+                    .map(found -> found.getFirst().asDocument())
+                    .filter(info -> info.getString("name").getValue().equals(series.collection())
+                            && info.getDocument("options").containsKey("timeseries"))
                     .map(info -> new BucketNamespace(
-                            series,
-                            TimeSeries.of(
-                                    info.asDocument().getDocument("options").getDocument("timeseries"))));
+                            series, TimeSeries.of(info.getDocument("options").getDocument("timeseries"))));
         });
     }
 

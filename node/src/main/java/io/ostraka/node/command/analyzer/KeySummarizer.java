@@ -6,8 +6,8 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.Catalog;
-import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.view.View;
 import io.ostraka.query.analysis.KeySummary;
@@ -34,11 +34,13 @@ final class KeySummarizer {
             SnapshotOpener opener, Catalog catalog, Namespace namespace, Optional<ShardKey> key, Operation operation) {
         if (catalog.find(namespace.database() + ".system.buckets." + namespace.collection())
                         .isPresent()
-                || catalog.find(namespace).filter(CollectionEntry::isTimeSeries).isPresent()) {
+                || catalog.find(namespace)
+                        .filter(ReadableCollection::isTimeSeries)
+                        .isPresent()) {
             throw ErrorCode.ILLEGAL_OPERATION.because("Operation not supported for a timeseries collection");
         }
         try (SnapshotOpener.Opened opened = opener.open(operation, namespace)) {
-            CollectionEntry collection = opened.collection()
+            ReadableCollection collection = opened.collection()
                     .orElseThrow(
                             () -> ErrorCode.NAMESPACE_NOT_FOUND.because("The namespace %s does not exist", namespace));
             Totals totals = opened.view().totals(collection);
@@ -77,7 +79,7 @@ final class KeySummarizer {
     }
 
     private static BsonDocument monotonicity(
-            View view, CollectionEntry collection, List<IndexEntry> indexes, ShardKey key, Operation operation) {
+            View view, ReadableCollection collection, List<IndexEntry> indexes, ShardKey key, Operation operation) {
         Optional<IndexEntry> ordered = indexes.stream()
                 .filter(index -> index.definition().supports(key))
                 .min(Comparator.comparingInt(

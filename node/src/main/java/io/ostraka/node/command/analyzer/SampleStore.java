@@ -55,7 +55,10 @@ public final class SampleStore {
 
     /** Creates the collection and its TTL index, if necessary. */
     void prepare(Operation operation) {
-        var _ = indexes.create(SAMPLES, List.of(EXPIRY), operation);
+        var _ = indexes.create(
+                SAMPLES,
+                List.of(EXPIRY),
+                Operation.ofProcess("createIndexes", SAMPLES.database(), operation.deadline()));
     }
 
     /** Stores the first samples of a batch, as many as the sender's share of the rate allows, and returns how many. */

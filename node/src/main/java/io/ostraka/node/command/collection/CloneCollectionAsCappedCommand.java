@@ -65,7 +65,8 @@ public final class CloneCollectionAsCappedCommand extends DeclaredCommand<Capped
         Namespace from = new Namespace(request.database(), request.collection());
         Namespace to = new Namespace(request.database(), request.to());
         try (SnapshotOpener.Opened opened = reading.open(operation, from)) {
-            CollectionEntry source = opened.collection()
+            CollectionEntry source = opened.view()
+                    .find(from)
                     .orElseThrow(() -> NAMESPACE_NOT_FOUND.because(
                             "cloneCollectionAsCapped: source collection %s does not exist", from));
             source.checkMayBeCapped();

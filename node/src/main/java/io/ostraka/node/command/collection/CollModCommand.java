@@ -11,8 +11,10 @@ import io.ostraka.command.request.CollModRequest;
 import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ListedOptions;
@@ -63,6 +65,10 @@ public final class CollModCommand extends DeclaredCommand<CollModRequest> {
     public RawDocument run(CollModRequest request, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
         guard.arrive(operation, namespace);
+        if (Buckets.isName(namespace) && views.catalog().find(namespace).isEmpty()) {
+            throw ErrorCode.INVALID_NAMESPACE.because(
+                    "Cannot run collMod on %s. Run it on the time series collection.", namespace);
+        }
         if (request.index().filter(CollModRequest.Index::unique).isPresent()) {
             checkConvertible(namespace, request.index().get(), operation);
             if (request.dryRun()) {

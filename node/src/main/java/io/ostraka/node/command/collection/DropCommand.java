@@ -7,6 +7,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.local.Profiles;
@@ -19,7 +20,7 @@ import java.util.Optional;
  *
  * <pre>{ drop: name }  →  { nIndexesWas, ns }</pre>
  *
- * A missing collection is not an error.
+ * A missing collection is not an error. Dropping the buckets of a time series drops the time series.
  */
 public final class DropCommand extends DeclaredCommand<Namespace> {
     private final Views views;
@@ -36,7 +37,10 @@ public final class DropCommand extends DeclaredCommand<Namespace> {
     }
 
     @Override
-    public RawDocument run(Namespace namespace, Operation operation) {
+    public RawDocument run(Namespace named, Operation operation) {
+        Namespace namespace = Buckets.of(views.catalog(), named)
+                .map(buckets -> buckets.series().namespace())
+                .orElse(named);
         guard.arrive(operation, namespace);
         if (Profiles.isOne(namespace)) {
             boolean there = profiles.drop(namespace);

@@ -8,8 +8,8 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.Catalog;
-import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.ListedOptions;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.FirstBatch;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.view.ShownCollection;
@@ -46,7 +46,7 @@ public final class ListCollectionsCommand extends DeclaredCommand<ListCollection
         DocumentTest wanted = FilterCompiler.compile(FilterParser.parse(request.filter()), reading.context(operation));
         List<RawDocument> shown;
         try (View view = views.open()) {
-            List<CollectionEntry> all = new ArrayList<>(view.catalog().ofDatabase(request.database()));
+            List<ReadableCollection> all = new ArrayList<>(view.catalog().ofDatabase(request.database()));
             views.shown().values().stream()
                     .map(ShownCollection::entry)
                     .filter(entry -> entry.namespace().database().equals(request.database()))
@@ -60,7 +60,7 @@ public final class ListCollectionsCommand extends DeclaredCommand<ListCollection
         return FirstBatch.of(shown, request.namespace(), request.batchSize(), cursors, operation);
     }
 
-    private static RawDocument shown(CollectionEntry entry, boolean nameOnly) {
+    private static RawDocument shown(ReadableCollection entry, boolean nameOnly) {
         RawBuilder row = new RawBuilder()
                 .put("name", entry.namespace().collection())
                 .put("type", entry.isView() ? "view" : entry.isTimeSeries() ? "timeseries" : "collection");

@@ -10,6 +10,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.index.IndexWriter;
@@ -40,6 +41,7 @@ public final class DropIndexesCommand extends DeclaredCommand<DropIndexesRequest
     public RawDocument run(DropIndexesRequest request, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
         guard.arrive(operation, namespace);
+        Buckets.reject(views.catalog(), namespace);
         int before = switch (request.which()) {
             case DropIndexesRequest.Which.All _ -> indexWriter.dropAll(namespace, operation);
             case DropIndexesRequest.Which.Named(var names) -> indexWriter.drop(namespace, names, operation);

@@ -5,8 +5,8 @@ import static io.ostraka.core.error.ErrorCode.location;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.time.Clock;
-import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.view.Views;
@@ -34,7 +34,7 @@ public final class IndexStats {
             throw location(28803, "The $indexStats stage specification must be an empty object");
         }
         long since = clock.wallMillis() - 1_000 * set.uptimeSeconds();
-        return opened.collection().map(CollectionEntry::indexes).orElse(List.of()).stream()
+        return opened.collection().map(ReadableCollection::indexes).orElse(List.of()).stream()
                 .map(index -> row(index, since))
                 .toList();
     }

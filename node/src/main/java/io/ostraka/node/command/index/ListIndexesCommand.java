@@ -9,9 +9,9 @@ import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ListedOptions;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.FirstBatch;
 import io.ostraka.node.command.support.SnapshotOpener;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class ListIndexesCommand extends DeclaredCommand<ListIndexesRequest
         Namespace namespace = new Namespace(request.database(), request.collection());
         List<RawDocument> shown;
         try (SnapshotOpener.Opened opened = reading.open(operation, namespace)) {
-            CollectionEntry entry = opened.collection()
+            ReadableCollection entry = opened.collection()
                     .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
             shown = entry.indexes().stream()
                     .filter(IndexEntry::isReady)
@@ -52,7 +52,7 @@ public final class ListIndexesCommand extends DeclaredCommand<ListIndexesRequest
         return FirstBatch.of(shown, namespace.toString(), request.batchSize(), cursors, operation);
     }
 
-    private static RawDocument shown(CollectionEntry entry, IndexEntry index) {
+    private static RawDocument shown(ReadableCollection entry, IndexEntry index) {
         if (!entry.isClustered() || !index.definition().isId()) {
             return RawDocument.of(
                     ListedOptions.of(index.definition().toDocument().toBson()));

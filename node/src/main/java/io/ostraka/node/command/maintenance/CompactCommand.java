@@ -10,8 +10,8 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.view.Views;
 import io.ostraka.storage.Engine;
@@ -52,7 +52,7 @@ public final class CompactCommand extends DeclaredCommand<CompactCommand.Request
 
     @Override
     public RawDocument run(Request request, Operation operation) {
-        CollectionEntry collection;
+        ReadableCollection collection;
         try (SnapshotOpener.Opened opened = reading.open(operation, request.namespace)) {
             collection = opened.collection()
                     .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("collection does not exist: %s", request.namespace));
@@ -68,7 +68,7 @@ public final class CompactCommand extends DeclaredCommand<CompactCommand.Request
     }
 
     /** Compacts a collection and its indexes, and returns the bytes freed. */
-    static long compact(Engine engine, CollectionEntry collection, long targetMegabytes, Operation operation) {
+    static long compact(Engine engine, ReadableCollection collection, long targetMegabytes, Operation operation) {
         operation.checkAlive();
         RecordStore records = new RecordStore(collection.ident());
         long size = engine.estimatedBytes(Family.RECORDS, records.start(), records.end());

@@ -3,7 +3,7 @@ package io.ostraka.node.command.maintenance;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.run.RunContext;
@@ -29,7 +29,7 @@ final class DocumentCompliance implements Consumer<RawDocument> {
     private final Set<String> warnings = new LinkedHashSet<>();
     private long count;
 
-    DocumentCompliance(CollectionEntry collection, RunContext context, boolean checkBson) {
+    DocumentCompliance(ReadableCollection collection, RunContext context, boolean checkBson) {
         boolean enforced = !new BsonString("off").equals(collection.options().get("validationLevel"));
         validator = enforced && collection.options().get("validator") instanceof BsonDocument filter
                 ? FilterCompiler.compile(FilterParser.parse(filter), context.with(collection.collation()))::test

@@ -10,8 +10,8 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.member.QueryContexts;
 import io.ostraka.node.write.Indexer;
@@ -50,7 +50,7 @@ public final class ValidateCommand extends DeclaredCommand<ValidateCommand.Reque
     public RawDocument run(Request request, Operation operation) {
         Namespace namespace = request.namespace();
         try (SnapshotOpener.Opened opened = reading.open(operation, namespace)) {
-            CollectionEntry entry = opened.collection()
+            ReadableCollection entry = opened.collection()
                     .orElseThrow(() ->
                             NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist to validate.", namespace));
             DocumentCompliance compliance =

@@ -7,8 +7,8 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.apply.Totals;
-import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.ShownCollection;
@@ -40,7 +40,7 @@ public final class Validation {
     private static final int MAX_ERROR_LENGTH = 2_000;
 
     private final View view;
-    private final CollectionEntry collection;
+    private final ReadableCollection collection;
     private final Indexer indexer;
     private final Operation operation;
     private final List<String> errors = new ArrayList<>();
@@ -52,7 +52,7 @@ public final class Validation {
     private long missing;
     private long extra;
 
-    public Validation(View view, CollectionEntry collection, Indexer indexer, Operation operation) {
+    public Validation(View view, ReadableCollection collection, Indexer indexer, Operation operation) {
         this.view = view;
         this.collection = collection;
         this.indexer = indexer;

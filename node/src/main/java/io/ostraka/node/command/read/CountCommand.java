@@ -8,7 +8,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.view.Selection;
@@ -61,7 +61,8 @@ public final class CountCommand extends DeclaredCommand<CountRequest> {
                 .collated(collation);
     }
 
-    private long count(SnapshotOpener.Opened opened, CollectionEntry collection, FindQuery query, Operation operation) {
+    private long count(
+            SnapshotOpener.Opened opened, ReadableCollection collection, FindQuery query, Operation operation) {
         if (query.filter().isEverything() && query.hint().isEmpty()) {
             return opened.view().totals(collection).owned();
         }

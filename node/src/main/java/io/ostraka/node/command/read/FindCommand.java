@@ -12,7 +12,7 @@ import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.DocumentCursor;
 import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.command.support.SnapshotOpener;
@@ -72,7 +72,7 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
                 request.allowDiskUse(),
                 operation);
         Selection selection = Selection.of(FindQueryParser.of(request, context), context);
-        Optional<CollectionEntry> tailed = request.tailable() ? present(namespace, operation) : Optional.empty();
+        Optional<ReadableCollection> tailed = request.tailable() ? present(namespace, operation) : Optional.empty();
         if (tailed.isPresent()) {
             return keep(tail(request, tailed.get(), selection, puller, operation), request, operation);
         }
@@ -91,7 +91,7 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
     }
 
     private static DocumentStream documents(
-            FindRequest request, Selection selection, View view, CollectionEntry collection) {
+            FindRequest request, Selection selection, View view, ReadableCollection collection) {
         if (request.returnKey()) {
             return selection.openForKeys(view, collection).keys();
         }
@@ -99,7 +99,7 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
         return request.showRecordId() ? execution.withRecordIds() : execution.documents();
     }
 
-    private Optional<CollectionEntry> present(Namespace namespace, Operation operation) {
+    private Optional<ReadableCollection> present(Namespace namespace, Operation operation) {
         try (SnapshotOpener.Opened opened = reading.open(operation, namespace)) {
             return opened.collection();
         }
@@ -107,7 +107,7 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
 
     private OpenCursor tail(
             FindRequest request,
-            CollectionEntry collection,
+            ReadableCollection collection,
             Selection selection,
             DocumentCursor.Puller puller,
             Operation operation) {
@@ -140,7 +140,7 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
     /** Runs an {@code _id} lookup, or returns empty if a collation or multiple matches require a plan. */
     private Optional<RawDocument> byId(PointRead point, FindRequest request, Namespace namespace, Operation operation) {
         try (SnapshotOpener.Opened opened = reading.open(operation, namespace)) {
-            Optional<CollectionEntry> collection = opened.collection();
+            Optional<ReadableCollection> collection = opened.collection();
             if (collection.isPresent() && !point.isFor(collection.get())) {
                 return Optional.empty();
             }

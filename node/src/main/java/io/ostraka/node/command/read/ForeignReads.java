@@ -45,7 +45,7 @@ public final class ForeignReads implements ForeignCollections {
         }
         for (String name : Pipeline.collectionsNamed(request.pipeline())) {
             Namespace foreign = new Namespace(request.database(), name);
-            if (view.find(foreign)
+            if (view.readable(foreign)
                     .filter(entry -> !entry.isView() && entry.ownership().isEmpty())
                     .isEmpty()) {
                 throw ErrorCode.NAMESPACE_CANNOT_BE_SHARDED.because(
@@ -67,7 +67,7 @@ public final class ForeignReads implements ForeignCollections {
             return pipeline.open(DocumentStream.of(List.of()), own);
         }
         Namespace source = shown.map(ResolvedView::source).orElseGet(() -> new Namespace(database, collection.get()));
-        Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(view.find(source)));
+        Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(view.readable(source)));
         FindQuery query = new FindQuery(
                 pushdown.filter(),
                 pushdown.sort(),
@@ -80,7 +80,7 @@ public final class ForeignReads implements ForeignCollections {
                 context.collation(),
                 pushdown.told());
         Selection selection = Selection.of(query, own);
-        DocumentStream documents = view.find(source)
+        DocumentStream documents = view.readable(source)
                 .map(entry -> selection.open(view, entry))
                 .map(Execution::documents)
                 .orElseGet(() -> DocumentStream.of(List.of()));

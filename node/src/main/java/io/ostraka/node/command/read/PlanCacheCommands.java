@@ -10,7 +10,7 @@ import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.view.Views;
@@ -45,7 +45,7 @@ public final class PlanCacheCommands {
 
     @FunctionalInterface
     private interface Rule {
-        RawDocument run(PlanCacheRequest request, CollectionEntry collection);
+        RawDocument run(PlanCacheRequest request, ReadableCollection collection);
     }
 
     private final Views views;
@@ -66,7 +66,7 @@ public final class PlanCacheCommands {
                 command(CatalogSpecs.PLAN_CACHE_SET_FILTER, this::set, RawDocument.EMPTY));
     }
 
-    private static Optional<FindQuery> query(PlanCacheRequest request, CollectionEntry collection) {
+    private static Optional<FindQuery> query(PlanCacheRequest request, ReadableCollection collection) {
         if (request.query().isEmpty()) {
             if (request.sort().isPresent() || request.projection().isPresent()) {
                 throw BAD_VALUE.because("'sort' and 'projection' require 'query'");
@@ -84,7 +84,7 @@ public final class PlanCacheCommands {
                 .orElse(query));
     }
 
-    private RawDocument clear(PlanCacheRequest request, CollectionEntry collection) {
+    private RawDocument clear(PlanCacheRequest request, ReadableCollection collection) {
         query(request, collection)
                 .ifPresentOrElse(
                         query -> plans.clear(collection.ident(), QueryShape.plain(query)),
@@ -92,12 +92,12 @@ public final class PlanCacheCommands {
         return RawDocument.EMPTY;
     }
 
-    private RawDocument clearFilters(PlanCacheRequest request, CollectionEntry collection) {
+    private RawDocument clearFilters(PlanCacheRequest request, ReadableCollection collection) {
         plans.unfilter(collection.ident(), query(request, collection).map(QueryShape::plain));
         return RawDocument.EMPTY;
     }
 
-    private RawDocument set(PlanCacheRequest request, CollectionEntry collection) {
+    private RawDocument set(PlanCacheRequest request, ReadableCollection collection) {
         FindQuery query =
                 query(request, collection).orElseThrow(() -> BAD_VALUE.because("required field query missing"));
         BsonArray indexes = request.indexes().orElseThrow(() -> BAD_VALUE.because("required field indexes missing"));
@@ -114,7 +114,7 @@ public final class PlanCacheCommands {
         return RawDocument.EMPTY;
     }
 
-    private RawDocument list(PlanCacheRequest request, CollectionEntry collection) {
+    private RawDocument list(PlanCacheRequest request, ReadableCollection collection) {
         return shown(plans.filters(collection.ident()));
     }
 
@@ -163,7 +163,7 @@ public final class PlanCacheCommands {
         return rows;
     }
 
-    private boolean isFiltered(CollectionEntry collection, PlanCache.Cached entry) {
+    private boolean isFiltered(ReadableCollection collection, PlanCache.Cached entry) {
         return plans.allowed(collection.ident(), entry.query(), List.of()).isPresent();
     }
 

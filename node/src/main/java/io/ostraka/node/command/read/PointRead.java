@@ -4,7 +4,7 @@ import io.ostraka.command.request.FindRequest;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
-import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import java.util.List;
@@ -42,13 +42,13 @@ record PointRead(KeyString key, boolean text) {
     }
 
     /** Whether the collection's collation allows this lookup. */
-    boolean isFor(CollectionEntry collection) {
+    boolean isFor(ReadableCollection collection) {
         return !collection.indexes().isEmpty()
                 && (!text || collection.collation().isSimple());
     }
 
     /** Returns the owned matches. There can be several if migrations brought equal {@code _id} values together. */
-    List<RawDocument> find(View view, CollectionEntry collection) {
+    List<RawDocument> find(View view, ReadableCollection collection) {
         return Lookup.allPlanned(view, collection, key).stream()
                 .map(Lookup.Found::document)
                 .toList();

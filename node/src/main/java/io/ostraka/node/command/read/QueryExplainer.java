@@ -13,7 +13,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
-import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.view.PipelinePlan;
@@ -179,7 +179,7 @@ public final class QueryExplainer {
             PlanConsumer use,
             Verbosity verbosity) {
         FindQuery query = selection.query();
-        Optional<CollectionEntry> collection = opened.collection();
+        Optional<ReadableCollection> collection = opened.collection();
         PlanNode plan = choice.map(PlanChoice::plan).orElseGet(PlanNode.Eof::new);
         BsonArray rejected = new BsonArray();
         choice.ifPresent(each -> each.rejected().forEach(other -> rejected.add(PlanPrinter.explain(other))));
@@ -231,7 +231,7 @@ public final class QueryExplainer {
 
     private BsonDocument run(
             SnapshotOpener.Opened opened,
-            CollectionEntry collection,
+            ReadableCollection collection,
             PlanNode plan,
             Selection selection,
             PlanConsumer use) {

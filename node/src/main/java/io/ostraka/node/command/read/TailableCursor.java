@@ -5,7 +5,7 @@ import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.DocumentCursor;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.Tail;
@@ -37,7 +37,7 @@ final class TailableCursor implements OpenCursor {
     record Words(Selection selection, boolean recordIds, boolean awaits, long skip, long limit) {}
 
     /** Creates a cursor. The selection must have been created with {@code puller}. */
-    TailableCursor(Views views, CollectionEntry collection, Words words, DocumentCursor.Puller puller) {
+    TailableCursor(Views views, ReadableCollection collection, Words words, DocumentCursor.Puller puller) {
         this.views = views;
         this.words = words;
         this.puller = puller;
@@ -77,7 +77,7 @@ final class TailableCursor implements OpenCursor {
             returned++;
         }
         try (View view = views.open()) {
-            CollectionEntry now = tail.present(view);
+            ReadableCollection now = tail.present(view);
             if (batch.isFull() || kept != null) {
                 return view.time();
             }
@@ -101,7 +101,7 @@ final class TailableCursor implements OpenCursor {
         }
     }
 
-    private DocumentStream open(View view, CollectionEntry now) {
+    private DocumentStream open(View view, ReadableCollection now) {
         var execution = words.selection()
                 .openNatural(tail.source(view, now, words.selection().query().filter()), now);
         return words.recordIds() ? execution.withRecordIds() : execution.documents();

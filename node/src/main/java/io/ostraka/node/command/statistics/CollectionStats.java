@@ -9,8 +9,8 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.Totals;
-import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.view.CollectionScans;
 import io.ostraka.node.view.View;
@@ -47,7 +47,7 @@ public final class CollectionStats {
     /**
      * Adds the fields shared by {@code storageStats} and {@code collStats}; they are zero for a missing collection.
      */
-    public void put(RawBuilder row, View view, Optional<CollectionEntry> collection, int scale) {
+    public void put(RawBuilder row, View view, Optional<ReadableCollection> collection, int scale) {
         Totals totals = collection.map(view::totals).orElse(Totals.ZERO);
         long average = totals.owned() > 0
                 ? totals.ownedBytes() / totals.owned()
@@ -64,12 +64,12 @@ public final class CollectionStats {
                 .map(this::storageBytes)
                 .orElse(totals.bytes());
         row.put("storageSize", Values.integer(storage / scale))
-                .put("capped", collection.flatMap(CollectionEntry::capped).isPresent());
+                .put("capped", collection.flatMap(ReadableCollection::capped).isPresent());
         collection
-                .flatMap(CollectionEntry::capped)
+                .flatMap(ReadableCollection::capped)
                 .ifPresent(bounds -> row.put("max", Values.integer(bounds.documents()))
                         .put("maxSize", Values.integer(bounds.bytes() / scale)));
-        List<IndexEntry> indexes = collection.map(CollectionEntry::indexes).orElse(List.of());
+        List<IndexEntry> indexes = collection.map(ReadableCollection::indexes).orElse(List.of());
         row.put("nindexes", indexes.size()).openArray("indexBuilds");
         int building = 0;
         for (IndexEntry index : indexes) {
@@ -91,7 +91,7 @@ public final class CollectionStats {
                 .put("scaleFactor", scale);
     }
 
-    long storageBytes(CollectionEntry collection) {
+    long storageBytes(ReadableCollection collection) {
         RecordStore store = new RecordStore(collection.ident());
         return engine.estimatedBytes(Family.RECORDS, store.start(), store.end());
     }
@@ -132,7 +132,7 @@ public final class CollectionStats {
         }
         if (options.containsKey("queryExecStats")) {
             CollectionScans scans = views.scans();
-            Optional<Integer> ident = opened.collection().map(CollectionEntry::ident);
+            Optional<Integer> ident = opened.collection().map(ReadableCollection::ident);
             row.openDocument("queryExecStats")
                     .openDocument("collectionScans")
                     .put("total", ident.map(scans::total).orElse(0L))

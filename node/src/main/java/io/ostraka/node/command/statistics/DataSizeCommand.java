@@ -13,7 +13,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.Totals;
-import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.view.KeyWalk;
 import io.ostraka.node.view.View;
@@ -91,7 +91,7 @@ public final class DataSizeCommand extends DeclaredCommand<DataSizeCommand.Reque
             this.request = request;
         }
 
-        void add(View view, CollectionEntry collection, Operation operation) {
+        void add(View view, ReadableCollection collection, Operation operation) {
             Totals totals = view.totals(collection);
             if (request.min.isEmpty()) {
                 bytes = totals.ownedBytes();
@@ -114,7 +114,7 @@ public final class DataSizeCommand extends DeclaredCommand<DataSizeCommand.Reque
             }
         }
 
-        private void add(CollectionEntry collection, KeyWalk walk, long average) {
+        private void add(ReadableCollection collection, KeyWalk walk, long average) {
             if (request.estimate) {
                 bytes += average;
             } else {

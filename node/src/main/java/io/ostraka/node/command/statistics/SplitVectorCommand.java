@@ -13,7 +13,7 @@ import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.apply.Totals;
-import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.view.KeyWalk;
 import io.ostraka.node.view.View;
@@ -74,7 +74,7 @@ public final class SplitVectorCommand extends DeclaredCommand<SplitVectorCommand
     @Override
     public RawDocument run(Request request, Operation operation) {
         try (SnapshotOpener.Opened opened = reading.open(operation, request.namespace())) {
-            CollectionEntry entry = opened.collection()
+            ReadableCollection entry = opened.collection()
                     .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns not found: %s", request.namespace()));
             RawBuilder reply = new RawBuilder().openArray("splitKeys");
             int at = 0;
@@ -85,7 +85,7 @@ public final class SplitVectorCommand extends DeclaredCommand<SplitVectorCommand
         }
     }
 
-    private static List<BsonDocument> keys(Request request, View view, CollectionEntry entry, Operation operation) {
+    private static List<BsonDocument> keys(Request request, View view, ReadableCollection entry, Operation operation) {
         ShardKey key = KeyWalk.keyOf(entry, ShardKey.parse(request.keyPattern().toBson()));
         byte[] low = request.min()
                 .map(bound -> key.encodeBound(key.completeBound(bound.toBson())))
@@ -122,7 +122,7 @@ public final class SplitVectorCommand extends DeclaredCommand<SplitVectorCommand
             long each,
             long maxPoints,
             View view,
-            CollectionEntry entry,
+            ReadableCollection entry,
             ShardKey key,
             KeyRange range,
             Operation operation) {

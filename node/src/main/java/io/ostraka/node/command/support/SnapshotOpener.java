@@ -18,6 +18,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.catalog.ResolvedView;
 import io.ostraka.node.member.MemberParameters;
 import io.ostraka.node.placement.PlacementGuard;
@@ -45,7 +46,7 @@ import org.bson.BsonValue;
 /** Opens snapshots for commands according to their read concern and shard version. Thread-safe. */
 public final class SnapshotOpener {
     /** A snapshot and the command's collection, if it exists. */
-    public record Opened(View view, Optional<CollectionEntry> collection) implements AutoCloseable {
+    public record Opened(View view, Optional<ReadableCollection> collection) implements AutoCloseable {
         @Override
         public void close() {
             view.close();
@@ -112,7 +113,8 @@ public final class SnapshotOpener {
                 guard.check(operation, namespace, collection);
             }
             collection.ifPresent(CollectionEntry::checkIsCollection);
-            return new Opened(view, collection);
+            Buckets.reject(view.catalog(), namespace);
+            return new Opened(view, view.readable(namespace));
         } catch (RuntimeException e) {
             view.close();
             throw e;
@@ -136,7 +138,9 @@ public final class SnapshotOpener {
     /** Resolves a view. For a router it throws CommandOnShardedViewNotSupportedOnMongod with the definition. */
     public Optional<ResolvedView> view(Operation operation, Namespace namespace) {
         Optional<CollectionEntry> entry = views.catalog().find(namespace);
+        boolean buckets = Buckets.of(views.catalog(), namespace).isPresent();
         if (entry.isEmpty()
+                && !buckets
                 && Buckets.isName(namespace)
                 && operation.options().shardVersion().isPresent()) {
             // An empty reply would look like an empty time series, also in a dump.
@@ -145,7 +149,7 @@ public final class SnapshotOpener {
                             + "the time series collection instead.",
                     namespace);
         }
-        if (entry.isEmpty() || !entry.get().isView()) {
+        if (!buckets && (entry.isEmpty() || !entry.get().isView())) {
             return Optional.empty();
         }
         guard.arrive(operation, namespace);

@@ -11,7 +11,9 @@ import io.ostraka.command.request.UpdateRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.command.support.FirstBatch;
+import io.ostraka.node.write.ReservedCollections;
 
 /**
  * {@code bulkWrite}: inserts, updates and deletes of several collections.
@@ -43,6 +45,9 @@ public final class BulkWriteCommand extends DeclaredCommand<BulkWriteRequest> {
     }
 
     private RawDocument run(BulkWriteRequest.Kind kind, Fields fields, Operation part) {
+        if (fields.database().equals("local")) {
+            throw ReservedCollections.notReplicated(name(), new Namespace("local", fields.collection()));
+        }
         return switch (kind) {
             case INSERT -> insert.run(InsertRequest.parse(fields), part);
             case UPDATE -> update.run(UpdateRequest.parse(fields), part);

@@ -1,0 +1,96 @@
+package io.ostraka.node.catalog;
+
+import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW;
+
+import io.ostraka.core.key.HashVersion;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.Ownership;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.query.collation.Collation;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** A collection that queries can read. Writers accept only its stored form, {@link CollectionEntry}. */
+@NullMarked
+public sealed interface ReadableCollection permits CollectionEntry, VirtualCollection {
+    /** Identifies the collection on this member. */
+    int ident();
+
+    Namespace namespace();
+
+    UUID uuid();
+
+    BsonDocument options();
+
+    List<IndexEntry> indexes();
+
+    Optional<Ownership> ownership();
+
+    /** The limits of a capped collection. */
+    default Optional<CollectionEntry.Capped> capped() {
+        return CollectionEntry.Capped.of(options());
+    }
+
+    default boolean isTimeSeries() {
+        return options().containsKey("timeseries");
+    }
+
+    /** Whether documents are ordered by {@code _id}. */
+    default boolean isClustered() {
+        return options().containsKey("clusteredIndex");
+    }
+
+    default boolean isView() {
+        return options().containsKey("viewOn");
+    }
+
+    /** Throws CommandNotSupportedOnView for a view. */
+    default void checkIsCollection() {
+        if (isView()) {
+            throw COMMAND_NOT_SUPPORTED_ON_VIEW.because("Namespace %s is a view, not a collection", namespace());
+        }
+    }
+
+    /** The default collation. */
+    default Collation collation() {
+        return indexes().isEmpty() ? Collation.SIMPLE : idIndex().definition().collation();
+    }
+
+    default Optional<IndexEntry> index(String name) {
+        for (IndexEntry index : indexes()) {
+            if (index.name().equals(name)) {
+                return Optional.of(index);
+            }
+        }
+        return Optional.empty();
+    }
+
+    default IndexEntry idIndex() {
+        return indexes().getFirst();
+    }
+
+    /** The UUID as binary of subtype 4. */
+    default BsonBinary uuidValue() {
+        byte[] bytes = ByteBuffer.allocate(16)
+                .putLong(uuid().getMostSignificantBits())
+                .putLong(uuid().getLeastSignificantBits())
+                .array();
+        return new BsonBinary((byte) 4, bytes);
+    }
+
+    /** The hash function shared by this collection's hashed shard key and indexes; empty if it has neither. */
+    default Optional<HashVersion> hashVersion() {
+        return ownership()
+                .map(Ownership::key)
+                .filter(ShardKey::hasHashed)
+                .map(ShardKey::hashVersion)
+                .or(() -> indexes().stream()
+                        .flatMap(index -> index.definition().hashVersion().stream())
+                        .findFirst());
+    }
+}
