@@ -34,14 +34,14 @@ import org.jspecify.annotations.NullMarked;
 final class HttpLogins {
     private static final long REUSE_MILLIS = 30_000;
     private static final int MAX_IDLE = 64;
-    private static final int MAX_CONCURRENT_LOGINS = 4;
+    private static final int MAX_CONCURRENT_HASHES = 4;
     private static final String BASIC = "Basic ";
 
     private record Session(String fingerprint, LocalConnection connection, Deadline expiry) {}
 
     private final HttpSettings settings;
     private final Clock clock;
-    private final RequestLimit logins = new RequestLimit(MAX_CONCURRENT_LOGINS);
+    private final RequestLimit hashing = new RequestLimit(MAX_CONCURRENT_HASHES);
     private final byte[] fingerprintKey = Scram.randomBytes(32);
     private final Deque<Session> idle = new ArrayDeque<>();
 
@@ -83,11 +83,10 @@ final class HttpLogins {
                                 local.getHostAddress(),
                                 state.certificateSubject().orElse(""),
                                 header)));
-        Session session = take(fingerprint)
-                .orElseGet(() -> logins.run(() -> {
-                    logIn(fresh, header);
-                    return new Session(fingerprint, fresh, Deadline.in(clock, REUSE_MILLIS));
-                }));
+        Session session = take(fingerprint).orElseGet(() -> {
+            logIn(fresh, header);
+            return new Session(fingerprint, fresh, Deadline.in(clock, REUSE_MILLIS));
+        });
         try {
             return request.apply(session.connection());
         } finally {
@@ -95,7 +94,7 @@ final class HttpLogins {
         }
     }
 
-    private static void logIn(LocalConnection connection, String header) {
+    private void logIn(LocalConnection connection, String header) {
         try {
             String[] credentials = header.regionMatches(true, 0, BASIC, 0, BASIC.length())
                     ? new String(
@@ -110,7 +109,8 @@ final class HttpLogins {
                 PasswordLogin.logIn(
                         connection,
                         name.length == 2 ? new QualifiedName(name[1], name[0]) : new QualifiedName(name[0], "admin"),
-                        credentials[1]);
+                        credentials[1],
+                        hashing::run);
             } else if (header.isEmpty()
                     && connection.client().connection().certificateSubject().isPresent()) {
                 var _ = connection.run(

@@ -12,11 +12,14 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Effect;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Permit;
 import io.ostraka.core.operation.User;
 import io.ostraka.core.time.Clock;
 import io.ostraka.security.access.Authorizer;
 import io.ostraka.security.access.Caller;
+import io.ostraka.security.access.RequestPermit;
 import io.ostraka.security.audit.AuditLog;
 import io.ostraka.security.login.AccountCache;
 import io.ostraka.security.login.Authenticator;
@@ -113,11 +116,16 @@ public final class RoleBasedAccess implements AccessControl {
                     : reply;
         }
         Login login = Login.of(sender);
-        RawDocument body = enforced && !login.isApproved(command, fields)
-                ? authorize(command, fields, sender, login)
-                : fields.body();
-        Client client = enforced ? sender.as(login.user()) : sender;
-        if (!audit.covers(command, fields.database())) {
+        RawDocument body = fields.body();
+        Client client = sender;
+        if (enforced && login.isApproved(command, fields)) {
+            client = sender.as(login.user(), RequestPermit.ofCollection(command, fields));
+        } else if (enforced) {
+            Authorizer.Authorized authorized = authorize(command, fields, sender, login);
+            body = authorized.body();
+            client = sender.as(login.user(), authorized.permit());
+        }
+        if (!audit.covers(command, fields)) {
             return execute(name, body, client, next);
         }
         int result = ErrorCode.INTERNAL_ERROR.number();
@@ -130,6 +138,21 @@ public final class RoleBasedAccess implements AccessControl {
             throw error;
         } finally {
             audit.command(name, fields, sender.as(login.user()), result);
+        }
+    }
+
+    @Override
+    public void recordEffects(Operation operation, int result) {
+        Client client = operation.client();
+        List<Effect> effects = operation.writes().effects().all();
+        if (effects.stream().anyMatch(effect -> effect.type().equals(Effect.AUTH_MUTATION))) {
+            accounts.invalidate();
+        }
+        Optional<User> user = client.ofCluster()
+                ? client.user().origin()
+                : Optional.of(Login.of(client).user());
+        if (user.isPresent() && !USER_CHANGES.contains(operation.command())) {
+            effects.forEach(effect -> audit.effect(effect, operation, client.as(user.get()), result));
         }
     }
 
@@ -152,24 +175,26 @@ public final class RoleBasedAccess implements AccessControl {
         }
     }
 
-    private RawDocument authorize(Command<?> command, Fields fields, Client client, Login login) {
+    private Authorizer.Authorized authorize(Command<?> command, Fields fields, Client client, Login login) {
         try {
             Optional<Account> account = login.account();
             if (account.isEmpty()) {
                 if (isSetup(command, fields, client)) {
-                    return fields.body();
+                    return new Authorizer.Authorized(fields.body(), Permit.UNRESTRICTED);
                 }
                 throw ErrorCode.UNAUTHORIZED.because("Command %s requires authentication", command.name());
             }
             if (!hadUsers) {
                 hadUsers = true;
             }
-            RawDocument body = authorizer.authorize(
-                    command, fields, new Caller(login.user(), account.get(), command.name(), fields.database()));
+            Authorizer.Authorized authorized = authorizer.authorize(
+                    command,
+                    fields,
+                    new Caller(login.user(), account.get(), command.name(), fields.database(), new RequestPermit()));
             if (authorizer.dependsOnlyOnCollection(command)) {
                 login.approve(account.get(), command, fields);
             }
-            return body;
+            return authorized;
         } catch (BsonInvalidOperationException wrong) {
             throw ErrorCode.TYPE_MISMATCH.because(
                     "A value in the command '%s' is missing or has the wrong type: %s",

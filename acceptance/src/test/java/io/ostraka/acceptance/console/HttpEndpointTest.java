@@ -4,6 +4,8 @@ import static io.ostraka.acceptance.console.ConsoleCluster.documents;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mongodb.client.MongoDatabase;
+import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.options.OptionError;
 import io.ostraka.server.options.ServerSettings;
@@ -12,7 +14,10 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,6 +74,29 @@ class HttpEndpointTest {
     })
     void requestsHaveTheirUsersPrivileges(String credentials, String path, int status) {
         assertThat(console.http.statusAs(credentials, path)).isEqualTo(status);
+    }
+
+    @Test
+    void delayedLoginsDoNotBlockOtherUsers() {
+        console.admin.run("{createUser: 'prompt', pwd: 'p', roles: ['clusterMonitor']}");
+        console.admin.run("{setParameter: 1, authFailedDelayMs: 5000}");
+        List<Document> waiting = List.of(
+                Document.parse("{$currentOp: {localOps: true, allUsers: true}}"),
+                Document.parse("{$match: {'command.saslStart': 1}}"));
+        MongoDatabase admin = console.client.getDatabase("admin");
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int i = 0; i < 12; i++) {
+                threads.execute(() -> console.http.statusAs("outdated:p", "metrics"));
+            }
+            // More logins wait at once than may hash a password at once.
+            Awaiting.await(
+                    () -> admin.aggregate(waiting).into(new ArrayList<>()).size() > 4);
+            assertThat(console.http.statusAs("prompt:p", "metrics")).isEqualTo(200);
+            admin.aggregate(waiting)
+                    .forEach(login -> admin.runCommand(new Document("killOp", 1).append("op", login.get("opid"))));
+        } finally {
+            console.admin.run("{setParameter: 1, authFailedDelayMs: 100}");
+        }
     }
 
     @Test

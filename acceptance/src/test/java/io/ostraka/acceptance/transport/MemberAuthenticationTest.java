@@ -14,6 +14,9 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.server.options.OptionError;
 import io.ostraka.server.options.SecurityOptions;
 import io.ostraka.server.options.ServerSettings;
+import io.ostraka.wire.auth.ClusterAuthMode;
+import io.ostraka.wire.auth.ClusterKey;
+import io.ostraka.wire.auth.ClusterTimeSigner;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.message.Compressor;
 import io.ostraka.wire.message.FrameEncoder;
@@ -27,10 +30,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonBinary;
+import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,6 +90,23 @@ class MemberAuthenticationTest {
                 }
             }
         }
+    }
+
+    @Test
+    void processesWithTheSameKeyUseDifferentSaltsAndSignatures() {
+        ClusterKey one = ClusterKey.secured(ClusterAuthMode.KEY_FILE, List.of("sharedKey"), Optional.empty());
+        ClusterKey other = ClusterKey.secured(ClusterAuthMode.KEY_FILE, List.of("sharedKey"), Optional.empty());
+        byte[] nonce = new byte[ClusterProtocol.NONCE];
+        assertThat(one.keys(one.salt()).getFirst().clientProof(nonce, nonce))
+                .isEqualTo(other.keys(one.salt()).getFirst().clientProof(nonce, nonce))
+                .isNotEqualTo(other.keys(other.salt()).getFirst().clientProof(nonce, nonce));
+        BsonTimestamp time = new BsonTimestamp(1, 1);
+        RawDocument signature = one.timeSigner().orElseThrow().sign(time);
+        ClusterTimeSigner elsewhere = other.timeSigner().orElseThrow();
+        assertThat(elsewhere.sign(time)).isNotEqualTo(signature);
+        assertThat(elsewhere.verify(time, signature)).isTrue();
+        assertThat(elsewhere.verify(time, RawDocument.EMPTY)).isFalse();
+        assertThat(one.hasShortKey()).isTrue();
     }
 
     @Test

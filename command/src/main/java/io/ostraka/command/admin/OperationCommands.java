@@ -9,6 +9,7 @@ import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
 import java.util.List;
 import java.util.function.Function;
@@ -45,14 +46,14 @@ final class OperationCommands {
     }
 
     Command<?> currentOp() {
-        return DiagnosticSpecs.CURRENT_OP.handle((fields, _) -> inProgress(fields));
+        return DiagnosticSpecs.CURRENT_OP.handle(this::inProgress);
     }
 
     Command<?> killOp() {
         return AdminSpecs.KILL_OP.handle((fields, _) -> kill(fields));
     }
 
-    private BsonDocument inProgress(Fields fields) {
+    private BsonDocument inProgress(Fields fields, Operation operation) {
         RawBuilder conditions = new RawBuilder();
         RawCursor cursor = fields.body().cursor();
         cursor.next();
@@ -65,7 +66,9 @@ final class OperationCommands {
         }
         Predicate<RawDocument> wanted = filters.apply(conditions.build());
         BsonArray rows = new BsonArray();
-        current.documents(fields.bool("$all", false)).stream().filter(wanted).forEach(row -> rows.add(row.toBson()));
+        operation.client().permit().visible(current.documents(fields.bool("$all", false))).stream()
+                .filter(wanted)
+                .forEach(row -> rows.add(row.toBson()));
         return new BsonDocument("inprog", rows);
     }
 

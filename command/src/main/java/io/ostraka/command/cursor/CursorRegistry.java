@@ -10,8 +10,8 @@ import static io.ostraka.core.error.ErrorCode.UNAUTHORIZED;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.operation.User;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.wire.server.ServerResources;
@@ -143,8 +143,8 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
         return entry != null && entry.namespace.equals(namespace) && kill(id);
     }
 
-    /** Returns the user who opened a cursor. */
-    public Optional<User> owner(long id) {
+    /** Returns the client that opened a cursor, with its user and permit. */
+    public Optional<Client> opener(long id) {
         return Optional.ofNullable(open.get(id)).map(entry -> entry.owner);
     }
 
@@ -204,14 +204,14 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
         private final OptionalLong transaction;
         private final RawDocument opened;
         private final boolean noTimeout;
-        private final User owner;
+        private final Client owner;
         private volatile long usedAt;
         private volatile Operation user;
         private boolean ended;
         private final MemoryBudget.Reservation memory = MemoryBudget.HEAP.open(MemoryBudget.Use.RETAINED);
 
         Entry(OpenCursor cursor, String namespace, Operation opener, boolean noTimeout) {
-            owner = opener.client().user();
+            owner = opener.client();
             this.cursor = cursor;
             this.namespace = namespace;
             this.lsid = opener.options().lsid();

@@ -2,6 +2,7 @@ package io.ostraka.command.dispatch;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Client;
+import io.ostraka.core.operation.Operation;
 import java.util.List;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.NullMarked;
@@ -15,10 +16,13 @@ public interface AccessControl {
     /**
      * Calls {@code next} if the client may run the command, and throws Unauthorized otherwise.
      *
-     * @param next takes the request, which may be limited to what the user can see, and the client with its user
+     * @param next takes the request, and the client with its user and permit
      */
     RawDocument run(
             Command<?> command, Fields fields, Client client, BiFunction<RawDocument, Client, RawDocument> next);
+
+    /** Receives a finished operation that has effects, with its error code or 0. */
+    default void recordEffects(Operation operation, int result) {}
 
     /** The commands for logins, users and roles. */
     default List<Command<?>> commands() {

@@ -150,12 +150,12 @@ public final class Dispatcher {
 
     /** Runs a request that is interrupted when {@code killed} completes. */
     public Reply run(Message message, Client client, CompletableFuture<CommandException> killed) {
+        OperationWrites writes = new OperationWrites();
         try {
-            OperationWrites writes = new OperationWrites();
             RawDocument reply = runOrThrow(message, client, killed, writes);
-            return answered(client, reply, writes.time());
+            return answered(client, reply, writes);
         } catch (CommandException refused) {
-            return failed(client, refused);
+            return failed(client, writes, refused);
         } catch (OutOfMemoryError e) {
             LogEvent.log(
                     LOG.atError(),
@@ -165,6 +165,7 @@ public final class Dispatcher {
                     e);
             return failed(
                     client,
+                    writes,
                     ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
                             "The server ran out of heap during %s. Process less data at once, or give the server a larger heap.",
                             message.body().firstName()));
@@ -177,6 +178,7 @@ public final class Dispatcher {
                     bug);
             return failed(
                     client,
+                    writes,
                     INTERNAL_ERROR.because("%s: %s", bug.getClass().getSimpleName(), String.valueOf(bug.getMessage())));
         }
     }
@@ -340,6 +342,13 @@ public final class Dispatcher {
             throw RetryLabels.on(failed, operation);
         } finally {
             operations.end(operation);
+            if (!operation.writes().effects().isEmpty()) {
+                access.recordEffects(
+                        operation,
+                        reply.isPresent()
+                                ? 0
+                                : error.map(CommandException::number).orElse(INTERNAL_ERROR.number()));
+            }
             long took = clock.nanos() - operation.startedNanos();
             operation.examined().finished(took);
             slow.note(new ProfileEntry(operation, namespace, fields, reply, error, took, clock.wallMillis()));
@@ -375,33 +384,38 @@ public final class Dispatcher {
                 .build();
     }
 
-    private Reply answered(Client client, RawDocument reply, Optional<BsonTimestamp> writeTime) {
+    private Reply answered(Client client, RawDocument reply, OperationWrites writes) {
         RawBuilder added = new RawBuilder(ADDED_BYTES);
         if (reply.find("ok") == null) {
             added.put("ok", 1.0);
         }
-        return withTime(client, reply, added, writeTime);
+        return withTime(client, reply, added, writes);
     }
 
-    private Reply failed(Client client, CommandException refused) {
+    private Reply failed(Client client, OperationWrites writes, CommandException refused) {
         counters.countError(refused);
+        writes.clearTime();
         BsonDocument reply = refused.toReply();
         if (OF_STATE.contains(refused.code())) {
             // Replaces the topologyVersion of a remote process.
             topologyVersion.ifPresent(version -> reply.put("topologyVersion", version.get()));
         }
-        return withTime(client, RawDocument.of(reply), new RawBuilder(ADDED_BYTES), Optional.empty());
+        return withTime(client, RawDocument.of(reply), new RawBuilder(ADDED_BYTES), writes);
     }
 
-    private Reply withTime(Client client, RawDocument reply, RawBuilder added, Optional<BsonTimestamp> writeTime) {
+    private Reply withTime(Client client, RawDocument reply, RawBuilder added, OperationWrites writes) {
+        Optional<BsonTimestamp> writeTime = writes.time();
         BsonTimestamp cluster = time.clusterTime();
         boolean signed = signer.isPresent() && !client.ofCluster();
-        // A signature would let an unauthenticated client guess the key offline.
+
         if (cluster.getValue() != 0 && (!signed || client.connection().isAuthenticated())) {
             added.openDocument("$clusterTime").put("clusterTime", cluster);
             // A router needs both times: it reads snapshots at the applied one.
             if (client.ofCluster() && writeTime.isPresent()) {
                 added.put(ClusterProtocol.WRITE_TIME, writeTime.get());
+            }
+            if (client.ofCluster() && !writes.effects().isEmpty()) {
+                added.put(ClusterProtocol.EFFECTS, writes.effects().toBson());
             }
             added.elements(signed ? signer.orElseThrow().sign(cluster) : UNSIGNED)
                     .close();

@@ -197,10 +197,8 @@ public record AggregateRequest(
         }
     }
 
-    /** Resolves a view: prepends its stages and uses its collection and collation. */
-    public AggregateRequest over(String source, List<RawDocument> first, RawDocument rules) {
-        List<RawDocument> all = new ArrayList<>(first);
-        all.addAll(pipeline);
+    /** Returns this request on a view's source, with the combined stages and the view's collation. */
+    public AggregateRequest over(String source, List<RawDocument> all, RawDocument rules) {
         return new AggregateRequest(
                 database,
                 Optional.of(source),

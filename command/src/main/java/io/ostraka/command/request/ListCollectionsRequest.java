@@ -7,7 +7,7 @@ import java.util.OptionalInt;
 /** {@code listCollections}. */
 public record ListCollectionsRequest(String database, RawDocument filter, boolean nameOnly, OptionalInt batchSize) {
     public static ListCollectionsRequest parse(Fields fields) {
-        fields.bool("authorizedCollections", false); // Access control turns this into a filter.
+        fields.bool("authorizedCollections", false); // Access control reads this.
         OptionalInt batchSize = fields.document("cursor")
                 .map(options -> fields.nested("cursor", options).count("batchSize"))
                 .orElse(OptionalInt.empty());

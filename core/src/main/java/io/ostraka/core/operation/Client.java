@@ -15,8 +15,19 @@ public record Client(
         Optional<RawDocument> metadata,
         User user,
         boolean ofCluster,
-        Connection connection) {
+        Connection connection,
+        Permit permit) {
     public static final Client INTERNAL = new Client(0, "internal", Optional.empty(), User.CLUSTER, true);
+
+    public Client(
+            long connectionId,
+            String remote,
+            Optional<RawDocument> metadata,
+            User user,
+            boolean ofCluster,
+            Connection connection) {
+        this(connectionId, remote, metadata, user, ofCluster, connection, Permit.UNRESTRICTED);
+    }
 
     /** Creates a client that has no socket. */
     public Client(long connectionId, String remote, Optional<RawDocument> metadata, User user, boolean ofCluster) {
@@ -24,6 +35,11 @@ public record Client(
     }
 
     public Client as(User other) {
-        return new Client(connectionId, remote, metadata, other, ofCluster, connection);
+        return as(other, permit);
+    }
+
+    /** Returns this client for one authorized request. */
+    public Client as(User other, Permit granted) {
+        return new Client(connectionId, remote, metadata, other, ofCluster, connection, granted);
     }
 }

@@ -9,7 +9,13 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class OperationWrites {
     private final AtomicLong time = new AtomicLong();
+    private final Effects effects = new Effects();
     private volatile boolean proposed;
+
+    /** The audited changes that the operation has submitted, on this process or through another. */
+    public Effects effects() {
+        return effects;
+    }
 
     void markProposed() {
         proposed = true;

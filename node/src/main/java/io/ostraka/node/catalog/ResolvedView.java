@@ -11,6 +11,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.pipeline.Pipeline;
+import io.ostraka.query.pipeline.ViewBoundary;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -52,9 +53,9 @@ public record ResolvedView(Namespace source, List<RawDocument> pipeline, Collati
             if (depth > DEPTH_MAX) {
                 throw tooDeep();
             }
-            List<RawDocument> all = new ArrayList<>(pipeline(entry.get().options()));
-            all.addAll(pipeline);
-            pipeline = all;
+            List<RawDocument> own = pipeline(entry.get().options());
+            ViewBoundary.checkCollation(source, own, entry.get().collation(), collation);
+            pipeline = ViewBoundary.join(own, pipeline);
             source = source(entry.get());
             entry = catalog.find(source).filter(CollectionEntry::isView);
         }
@@ -121,7 +122,10 @@ public record ResolvedView(Namespace source, List<RawDocument> pipeline, Collati
      */
     public AggregateRequest under(AggregateRequest request) {
         checkCollation(request, collation);
-        return request.over(source.collection(), pipeline, RawDocument.of(collation.toDocument()));
+        return request.over(
+                source.collection(),
+                ViewBoundary.join(pipeline, request.pipeline()),
+                RawDocument.of(collation.toDocument()));
     }
 
     /** @throws CommandException 167 OptionNotSupportedOnView for another collation than the view's */

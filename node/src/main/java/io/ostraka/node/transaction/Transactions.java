@@ -138,6 +138,7 @@ public final class Transactions {
                 throw error;
             } finally {
                 running.remove(operation.id());
+                transaction.changes().effects().moveTo(operation);
                 transaction.markActive(parts.clock().nanos());
                 if (!continues) {
                     end(transaction, false);

@@ -6,6 +6,8 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Effect;
+import io.ostraka.core.operation.Effects;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.CatalogChange;
@@ -34,6 +36,7 @@ public final class ChangeList {
     private final List<Change> changes = new ArrayList<>();
     private final Map<Integer, Change.Count> counts = new LinkedHashMap<>();
     private final Set<CatalogChange.AddMultikey> multikeys = new HashSet<>();
+    private final Effects effects = new Effects();
     private final long wallMillis;
     private final boolean moved;
     private final Optional<SharedHeaders> headers;
@@ -60,6 +63,11 @@ public final class ChangeList {
 
     public boolean isEmpty() {
         return changes.isEmpty() && counts.values().stream().allMatch(Change.Count::isZero);
+    }
+
+    /** The audited changes that no operation has reported yet. */
+    public Effects effects() {
+        return effects;
     }
 
     /** Documents put or deleted, book-keeping aside. */
@@ -273,6 +281,7 @@ public final class ChangeList {
 
     /** A row for something that is no document. */
     public void command(Namespace namespace, Optional<UUID> collection, BsonDocument command) {
+        effects.add(Effect.ofCommand(namespace, command));
         row(new OplogRow.Header(
                 OplogRow.Kind.COMMAND,
                 namespace,
@@ -341,6 +350,7 @@ public final class ChangeList {
             int after,
             Optional<RawDocument> before,
             Optional<RawDocument> update) {
+        Effect.ofWrite(collection.namespace(), keyFrom).ifPresent(effects::add);
         boolean keeps = collection.preImages() || collection.showsPreImages();
         Optional<RawDocument> image = keeps ? before : Optional.empty();
         bytes += 128

@@ -119,6 +119,7 @@ public final class Proposer {
             LockSet locks, ChangeList changes, Company company, Operation operation, Consumer<Fate> settled) {
         enter(locks, operation, settled);
         operation.proposes();
+        changes.effects().moveTo(operation);
         List<byte[]> proposals = new ArrayList<>();
         CompletableFuture<Fate> fate = null;
         PendingProposals.Pending tracked = pending.add(locks.leadership());
@@ -167,6 +168,7 @@ public final class Proposer {
 
     /** Waits for the fate of changes as {@link #propose} does. */
     public void await(LockSet locks, CompletableFuture<Fate> fate, ChangeList changes, Operation operation) {
+        changes.effects().moveTo(operation); // Another writer may have submitted them.
         switch (awaitFate(locks, fate, operation)) {
             case Fate.Applied(var _, var times) -> {
                 operation.writes().advanceTime(times.getFirst());

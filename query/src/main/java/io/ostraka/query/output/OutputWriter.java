@@ -7,6 +7,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Effect;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
@@ -53,10 +54,13 @@ public final class OutputWriter {
 
     private void out(Stage.Out out, Namespace target, DocumentStream documents) {
         MergeStatements.checkTarget(out, target.database());
+        operation.client().permit().check(target);
         Namespace temporary = OutCollection.beside(target, ids.uuid());
+        operation.client().permit().extendTo(temporary);
         create(temporary, target, out.timeseries());
         try {
             forEachBatch(documents, batch -> insert(temporary, batch));
+            operation.writes().effects().add(new Effect("replaceCollection", target.toString(), ""));
             destination.replace(temporary, target, operation);
         } catch (RuntimeException failed) {
             try {
@@ -83,6 +87,7 @@ public final class OutputWriter {
 
     private void merge(Stage.Merge merge, Namespace target, DocumentStream documents, RunContext context) {
         MergeStatements.checkTarget(merge, target.database());
+        operation.client().permit().check(target);
         MergeStatements statements = new MergeStatements(merge, onFields(merge, target), context, ids::documentId);
         forEachBatch(documents, batch -> {
             List<RawDocument> checked = batch.stream().map(statements::document).toList();

@@ -18,6 +18,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.pipeline.Pipeline;
+import io.ostraka.query.pipeline.ViewBoundary;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.ForeignCollections;
 import io.ostraka.query.run.RunContext;
@@ -77,6 +78,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
         boolean ofRouter = !request.pipeline().isEmpty()
                 && "$listSessions".equals(request.pipeline().getFirst().firstName());
         if (onConfig && request.collection().isPresent() && !ofRouter) {
+            ColocatedJoins.checkPermit(namespace(request), request.pipeline(), operation);
             return config.open(operation, request.namespace(), request.firstBatch(), false);
         }
         if (Pipeline.endsByWriting(request.pipeline())) {
@@ -134,7 +136,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
 
     private OpenCursor inPlaceOf(AggregateRequest request, ShownView view, Operation operation) {
         Variables variables = Variables.of(request.let(), services.context(operation));
-        AggregateRequest under = view.under(request);
+        AggregateRequest under = view.under(request, operation);
         Pipeline pipeline = Pipeline.optimized(under.pipeline(), variables);
         return ofCollection(under, pipeline, Sent.instead(under, variables, operation), operation);
     }
@@ -142,7 +144,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
     /** All documents of an aggregate over a view at once. The caller closes them. */
     DocumentStream documents(AggregateRequest request, ShownView view, Operation operation) {
         Variables variables = Variables.of(request.let(), services.context(operation));
-        AggregateRequest under = view.under(request);
+        AggregateRequest under = view.under(request, operation);
         Pipeline pipeline = Pipeline.optimized(under.pipeline(), variables);
         return documents(under, pipeline, Sent.instead(under, variables, operation), operation);
     }
@@ -207,8 +209,10 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
         }
         Sent sent = Sent.foreign(collection.get(), stages, variables, collation, operation);
         Half half = ShownView.reading(() -> joined(database, collection.get(), pipeline, sent, current), view -> {
-            List<RawDocument> all = new ArrayList<>(view.pipeline());
-            all.addAll(stages);
+            Namespace name = new Namespace(database, collection.get());
+            ViewBoundary.enter(operation.client().permit(), name, view.source(), view.pipeline());
+            ViewBoundary.checkCollation(name, view.pipeline(), view.collation(), collation);
+            List<RawDocument> all = ViewBoundary.join(view.pipeline(), stages);
             String source = view.source().collection();
             return joined(
                     database,
@@ -224,6 +228,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
     private Half joined(
             String database, String collection, Pipeline pipeline, Sent sent, StreamCursor.Current current) {
         Operation operation = current.forJoin();
+        operation.client().permit().check(new Namespace(database, collection));
         AtomicInteger attempts = new AtomicInteger();
         return services.retry().run(new Namespace(database, collection), operation, routing -> {
             // The first attempt may only have had stale routing.
@@ -235,6 +240,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
 
     private Half half(AggregateRequest request, Pipeline pipeline, Sent sent, Operation operation) {
         Namespace namespace = namespace(request);
+        operation.client().permit().check(namespace);
         return services.retry()
                 .run(
                         namespace,

@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Permit;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.router.gather.ClusterServices;
@@ -29,6 +30,7 @@ final class ColocatedJoins {
             List<RawDocument> pipeline,
             Operation operation,
             Supplier<T> onShard) {
+        checkPermit(routing.namespace(), pipeline, operation);
         // A refusal would abort a transaction.
         if (operation.isInTransaction()
                 || routing.table().isPresent()
@@ -48,5 +50,12 @@ final class ColocatedJoins {
             }
             return Optional.empty();
         }
+    }
+
+    /** Checks the collections of a pipeline before it is sent to a member, which trusts the router. */
+    static void checkPermit(Namespace source, List<RawDocument> pipeline, Operation operation) {
+        Permit permit = operation.client().permit();
+        permit.check(source);
+        Pipeline.collectionsNamed(pipeline).forEach(name -> permit.check(new Namespace(source.database(), name)));
     }
 }

@@ -93,7 +93,7 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
                         "%s is a view, not a collection",
                         request.command().get(request.command().firstName()));
         };
-        AggregateRequest under = view.under(over);
+        AggregateRequest under = view.under(over, operation);
         return overCollection(under, Sent.command(under, operation), request.verbosity(), operation);
     }
 
@@ -119,7 +119,7 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
             AggregateRequest request, RawDocument sent, ExplainRequest.Verbosity verbosity, Operation operation) {
         AggregateOnCluster.refuseChangeStreams(request.pipeline());
         return ShownView.reading(() -> overCollection(request, sent, verbosity, operation), view -> {
-            AggregateRequest under = view.under(request);
+            AggregateRequest under = view.under(request, operation);
             return overCollection(under, Sent.command(under, operation), verbosity, operation);
         });
     }
@@ -250,6 +250,7 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
             RawDocument command,
             ExplainRequest.Verbosity verbosity,
             Operation operation) {
+        operation.client().permit().check(routing.namespace());
         List<ShardRequest> requests = new ArrayList<>();
         target.shards().forEach(shard -> {
             RawBuilder explain =

@@ -12,13 +12,17 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
+import io.ostraka.query.run.DocumentStream;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.MergedCursor;
 import io.ostraka.router.gather.OpenOnShards;
 import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.gather.ShardRequest;
+import io.ostraka.router.gather.StreamCursor;
 import io.ostraka.router.routing.DatabaseContents;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -59,6 +63,17 @@ final class ListCommands {
     private RawDocument collections(ListCollectionsRequest request, Operation operation) {
         BatchReply batch =
                 BatchReply.first(request.namespace(), request.batchSize().orElse(Integer.MAX_VALUE));
+        if (operation.client().permit().hidesRows()) {
+            List<RawDocument> rows = visibleCollections(request, operation);
+            return services.cursors()
+                    .open(
+                            new StreamCursor(operation, _ -> DocumentStream.of(rows)),
+                            request.namespace(),
+                            batch,
+                            false,
+                            false,
+                            operation);
+        }
         if (ConfigPassage.concerns(request.database())) {
             return config.open(operation, request.namespace(), batch.maxDocuments(), false);
         }
@@ -78,6 +93,30 @@ final class ListCommands {
                         false,
                         false,
                         operation);
+    }
+
+    /** Runs the user's filter on the router, because shards do not know which collections the user may see. */
+    private List<RawDocument> visibleCollections(ListCollectionsRequest request, Operation operation) {
+        DocumentTest wanted = FilterCompiler.compile(FilterParser.parse(request.filter()), services.context(operation));
+        String database = request.database();
+        RawDocument command =
+                Forward.without(operation.request(), Set.of("filter", "cursor")).build();
+        List<ShardCursor> cursors;
+        if (ConfigPassage.concerns(database)) {
+            ReplicaSetClient servers = services.config().set();
+            cursors = List.of(new ShardCursor(
+                    ShardId.CONFIG, servers, servers.run(database, command, Map.of(), true, operation)));
+        } else {
+            cursors = services.cache()
+                    .contents(database, operation)
+                    .map(contents -> listed.open(database, contents, command, RawDocument.EMPTY, operation))
+                    .orElse(List.of());
+        }
+        List<RawDocument> rows = new ArrayList<>();
+        cursors.forEach(cursor -> cursor.forEach(operation, rows::add));
+        return operation.client().permit().visible(rows).stream()
+                .filter(wanted::test)
+                .toList();
     }
 
     /** What one database holds, as it is added up. */
@@ -136,7 +175,8 @@ final class ListCommands {
                         .append("empty", BsonBoolean.valueOf(sum.empty))
                         .append("shards", sum.shards);
             }
-            if (wanted.test(RawDocument.of(row))) {
+            if (operation.client().permit().visible(List.of(RawDocument.of(row))).stream()
+                    .anyMatch(wanted::test)) {
                 rows.add(row);
                 total += sum.bytes;
             }

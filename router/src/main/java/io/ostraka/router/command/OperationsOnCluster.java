@@ -65,7 +65,9 @@ final class OperationsOnCluster {
         BsonDocument spec = new BsonDocument("allUsers", BsonBoolean.TRUE)
                 .append("idleConnections", BsonBoolean.valueOf(fields.bool("$all", false)));
         BsonArray rows = new BsonArray();
-        outside.ofShards(spec, operation).stream().filter(wanted::test).forEach(row -> rows.add(row.toBson()));
+        operation.client().permit().visible(outside.ofShards(spec, operation)).stream()
+                .filter(wanted::test)
+                .forEach(row -> rows.add(row.toBson()));
         return new BsonDocument("inprog", rows);
     }
 

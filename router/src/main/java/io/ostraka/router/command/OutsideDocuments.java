@@ -52,20 +52,20 @@ final class OutsideDocuments {
     }
 
     DocumentStream rows(String stage, BsonValue source, AggregateRequest request, Operation operation) {
-        return DocumentStream.of(
-                switch (stage) {
-                    case "$collStats", "$indexStats", "$planCacheStats" ->
-                        ofCollection(stage, source, AggregateOnCluster.namespace(request), operation);
-                    case "$currentOp" -> currentOperations(source, operation);
-                    case "$querySettings" -> settings.read(operation).queries().rows(source);
-                    case "$listSampledQueries" ->
-                        new AnalyzerOnCluster(services, settings)
-                                .samples(AnalyzerRequests.listed(request.namespace(), source.asDocument()), operation);
-                    case "$listClusterCatalog" -> listing(source, request, operation);
-                    case "$listLocalSessions", "$listSessions" -> sessions.shown();
-                    case "$shardedDataDistribution" -> distribution(source, request, operation);
-                    default -> throw UNRECOGNIZED_STAGE.because("Unrecognized pipeline stage name: '%s'", stage);
-                });
+        List<RawDocument> rows = switch (stage) {
+            case "$collStats", "$indexStats", "$planCacheStats" ->
+                ofCollection(stage, source, AggregateOnCluster.namespace(request), operation);
+            case "$currentOp" -> currentOperations(source, operation);
+            case "$querySettings" -> settings.read(operation).queries().rows(source);
+            case "$listSampledQueries" ->
+                new AnalyzerOnCluster(services, settings)
+                        .samples(AnalyzerRequests.listed(request.namespace(), source.asDocument()), operation);
+            case "$listClusterCatalog" -> listing(source, request, operation);
+            case "$listLocalSessions", "$listSessions" -> sessions.shown();
+            case "$shardedDataDistribution" -> distribution(source, request, operation);
+            default -> throw UNRECOGNIZED_STAGE.because("Unrecognized pipeline stage name: '%s'", stage);
+        };
+        return DocumentStream.of(operation.client().permit().visible(rows));
     }
 
     private List<RawDocument> listing(BsonValue source, AggregateRequest request, Operation operation) {

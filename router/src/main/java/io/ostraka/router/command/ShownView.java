@@ -11,6 +11,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.pipeline.Pipeline;
+import io.ostraka.query.pipeline.ViewBoundary;
 import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.router.gather.BucketNamespace;
 import io.ostraka.router.gather.ClusterServices;
@@ -78,7 +79,8 @@ record ShownView(Namespace source, List<RawDocument> pipeline, Collation collati
      *
      * @throws CommandException 166 where it begins with documents of a collection's own
      */
-    AggregateRequest under(AggregateRequest request) {
+    AggregateRequest under(AggregateRequest request, Operation operation) {
+        ViewBoundary.enter(operation.client().permit(), AggregateOnCluster.namespace(request), source, pipeline);
         if (Pipeline.bringsDocuments(request.pipeline())) {
             throw COMMAND_NOT_SUPPORTED_ON_VIEW.because(
                     "Namespace %s is a view, not a collection, which %s needs",
@@ -89,6 +91,9 @@ record ShownView(Namespace source, List<RawDocument> pipeline, Collation collati
             throw OPTION_NOT_SUPPORTED_ON_VIEW.because(
                     "Cannot override a view's default collation: %s has %s", request.namespace(), collation);
         }
-        return request.over(source.collection(), pipeline, RawDocument.of(collation.toDocument()));
+        return request.over(
+                source.collection(),
+                ViewBoundary.join(pipeline, request.pipeline()),
+                RawDocument.of(collation.toDocument()));
     }
 }

@@ -7,14 +7,13 @@ import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.ExplainRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Client;
+import io.ostraka.core.operation.Permit;
 import io.ostraka.security.privilege.Resource;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.bson.BsonNumber;
 import org.bson.BsonString;
@@ -25,11 +24,11 @@ import org.jspecify.annotations.NullMarked;
 public final class Authorizer {
     private static final Set<String> EXPLAINABLE =
             Set.of("aggregate", "bulkWrite", "count", "delete", "distinct", "find", "findAndModify", "update");
+    private static final Set<String> SESSION_LISTS = Set.of("endSessions", "killSessions", "refreshSessions");
     private static final Resource SHARDS = Resource.ofCollection("config", "shards");
 
     private final ProcessState host;
     private final Map<String, BiConsumer<Caller, Fields>> rules = new HashMap<>();
-    private final Map<String, BiFunction<Caller, Fields, RawDocument>> listings = new HashMap<>();
 
     public Authorizer(ProcessState host, boolean router) {
         this.host = host;
@@ -53,7 +52,7 @@ public final class Authorizer {
         rule(UserRules::rolesInfo, "rolesInfo");
         rule(UserRules::restore, "_mergeAuthzCollections");
         rule(this::explain, "explain");
-        rule(this::getMore, "getMore");
+
         rule(this::killCursors, "killCursors");
         rule(this::killOp, "killOp");
         rule(Authorizer::profile, "profile");
@@ -74,16 +73,12 @@ public final class Authorizer {
                         caller, "enableSharding", Resource.ofCollection("config", "tags"), "find", "update", "remove"),
                 "updateZoneKeyRange");
 
-        listings.put("listDatabases", Listings::databases);
-        listings.put("listCollections", Listings::collections);
-        listings.put("currentOp", (caller, fields) -> Listings.operations(caller, fields, router));
-        listings.put("aggregate", (caller, fields) -> {
-            Optional<RawDocument> own = Listings.ownRows(caller, fields, router);
-            DataRules.aggregate(caller, fields, own.isPresent());
-            return own.orElse(fields.body());
-        });
-        List.of("endSessions", "killSessions", "refreshSessions")
-                .forEach(name -> listings.put(name, Listings::sessions));
+        rule(Listings::databases, "listDatabases");
+        rule(Listings::collections, "listCollections");
+        rule((caller, fields) -> Listings.operations(caller, fields, router), "currentOp");
+        rule(
+                (caller, fields) -> DataRules.aggregate(caller, fields, Listings.ownRows(caller, fields, router)),
+                "aggregate");
     }
 
     private void rule(BiConsumer<Caller, Fields> rule, String... commands) {
@@ -92,32 +87,37 @@ public final class Authorizer {
         }
     }
 
+    /** The request to run, and its permit. */
+    public record Authorized(RawDocument body, Permit permit) {}
+
     /** Returns the request to run, or throws Unauthorized. */
-    public RawDocument authorize(Command<?> command, Fields fields, Caller caller) {
+    public Authorized authorize(Command<?> command, Fields fields, Caller caller) {
         if (command.needs().internal()) {
             throw caller.denied("it is reserved for internal cluster use");
         }
         if (fields.hasInternalField()) {
             throw caller.denied("it has a field that is reserved for internal cluster use");
         }
-        BiFunction<Caller, Fields, RawDocument> listing = listings.get(command.name());
-        BiConsumer<Caller, Fields> rule = rules.get(command.name());
-        if (listing == null && rule == null) {
-            checkDeclared(command.needs(), fields, caller);
-            return fields.body();
+        if (SESSION_LISTS.contains(command.name())) {
+            Unambiguous.command(fields);
+            return new Authorized(Listings.sessions(caller, fields), caller.permit());
         }
-        Unambiguous.command(fields);
-        if (rule != null) {
+        if (command.name().equals("getMore")) {
+            return new Authorized(fields.body(), getMore(caller, fields));
+        }
+        BiConsumer<Caller, Fields> rule = rules.get(command.name());
+        if (rule == null) {
+            checkDeclared(command.needs(), fields, caller);
+        } else {
+            Unambiguous.command(fields);
             rule.accept(caller, fields);
         }
-        return listing == null ? fields.body() : listing.apply(caller, fields);
+        return new Authorized(fields.body(), caller.permit());
     }
 
     /** Whether the privilege that a command needs follows from its collection alone. */
     public boolean dependsOnlyOnCollection(Command<?> command) {
-        return command.needs().scope() == CommandRequirements.Scope.COLLECTION
-                && !rules.containsKey(command.name())
-                && !listings.containsKey(command.name());
+        return command.needs().scope() == CommandRequirements.Scope.COLLECTION && !rules.containsKey(command.name());
     }
 
     private static void checkDeclared(CommandRequirements needs, Fields fields, Caller caller) {
@@ -150,19 +150,17 @@ public final class Authorizer {
         }
     }
 
-    /** Authorizes the cursor's query again, so that a revocation also ends open cursors. */
-    private void getMore(Caller caller, Fields fields) {
+    /** Returns the cursor's permit after checking its privileges again, so that a revocation also ends open cursors. */
+    private Permit getMore(Caller caller, Fields fields) {
         long id = fields.own().asNumber().longValue();
         if (isForeignCursor(caller, id)) {
             throw caller.denied("the cursor belongs to another user");
         }
-        host.cursors()
-                .originatingCommand(id)
-                .filter(origin -> "find".equals(origin.firstName()) || origin.find("pipeline") != null)
-                .ifPresent(origin -> {
-                    Command<?> command = host.table().get().get(String.valueOf(origin.firstName()));
-                    var _ = authorize(command, new Fields(command.name(), fields.database(), origin, Map.of()), caller);
-                });
+        Permit permit = host.cursors().opener(id).map(Client::permit).orElse(caller.permit());
+        if (permit instanceof RequestPermit opened) {
+            opened.required().forEach(grant -> caller.require(grant.resource(), grant.action()));
+        }
+        return permit;
     }
 
     private void killCursors(Caller caller, Fields fields) {
@@ -175,7 +173,8 @@ public final class Authorizer {
 
     private boolean isForeignCursor(Caller caller, long id) {
         return host.cursors()
-                .owner(id)
+                .opener(id)
+                .map(Client::user)
                 .filter(owner -> !owner.digest().equals(caller.user().digest()))
                 .isPresent();
     }
@@ -213,7 +212,9 @@ public final class Authorizer {
     }
 
     private static void unlessOnCluster(Caller caller, String clusterAction, Resource resource, String... actions) {
-        if (!caller.can(clusterAction, Resource.CLUSTER)) {
+        if (caller.can(clusterAction, Resource.CLUSTER)) {
+            caller.permit().add(clusterAction, Resource.CLUSTER);
+        } else {
             caller.require(resource, actions);
         }
     }

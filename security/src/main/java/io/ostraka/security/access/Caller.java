@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The authenticated sender of one command. */
 @NullMarked
-public record Caller(User user, Account account, String command, String database) {
+public record Caller(User user, Account account, String command, String database, RequestPermit permit) {
     boolean can(String action, Resource resource) {
         return privileges().allows(action, resource);
     }
@@ -22,6 +22,7 @@ public record Caller(User user, Account account, String command, String database
             if (!can(action, resource)) {
                 throw denied("it requires the '" + action + "' action on " + resource.describe());
             }
+            permit.add(action, resource);
         }
     }
 

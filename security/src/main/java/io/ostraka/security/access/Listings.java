@@ -1,34 +1,38 @@
 package io.ostraka.security.access;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.security.privilege.Privileges;
 import io.ostraka.security.privilege.Resource;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
-import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
-/** Rewrites listings and session commands, so that they reach only what the caller may see. */
+/** Limits listings and session commands to what the caller may see. */
 @NullMarked
 final class Listings {
     private Listings() {}
 
-    static RawDocument databases(Caller caller, Fields fields) {
+    static void databases(Caller caller, Fields fields) {
         if (!fields.bool("authorizedDatabases", !caller.can("listDatabases", Resource.CLUSTER))) {
             caller.require(Resource.CLUSTER, "listDatabases");
-            return fields.body();
+            return;
         }
-        return withNames(fields, dataResources(caller).map(Resource::database).toList());
+        Predicate<RawDocument> visible =
+                named(dataResources(caller).map(Resource::database).toList());
+        caller.permit().restrictRows(rows -> rows.filter(visible));
     }
 
-    static RawDocument collections(Caller caller, Fields fields) {
+    static void collections(Caller caller, Fields fields) {
         Resource database = Resource.ofDatabase(fields.database());
         List<String> names = caller.can("listCollections", database)
                         || !fields.bool("authorizedCollections", false)
@@ -41,9 +45,14 @@ final class Listings {
                         .toList();
         if (names.isEmpty()) {
             caller.require(database, "listCollections");
-            return fields.body();
+            return;
         }
-        return withNames(fields, names);
+        caller.permit()
+                .restrictRows(rows -> rows.filter(named(names))
+                        .map(row -> new RawBuilder()
+                                .element(row.find("name"))
+                                .element(row.find("type"))
+                                .build()));
     }
 
     private static Stream<Resource> dataResources(Caller caller) {
@@ -54,38 +63,34 @@ final class Listings {
                 .filter(resource -> resource.kind() != Resource.Kind.CLUSTER);
     }
 
-    /** Adds the names to the filter. An empty name stands for all. */
-    private static RawDocument withNames(Fields fields, List<String> names) {
-        if (names.contains("")) {
-            return fields.body();
-        }
-        BsonDocument allowed = new BsonDocument(
-                "name",
-                new BsonDocument(
-                        "$in", new BsonArray(names.stream().map(BsonString::new).toList())));
-        return with(
-                fields,
-                "filter",
-                new BsonDocument(
-                        "$and",
-                        new BsonArray(List.of(
-                                allowed,
-                                fields.document("filter")
-                                        .orElse(RawDocument.EMPTY)
-                                        .toBson()))));
+    /** Selects rows by name. An empty name stands for all. */
+    private static Predicate<RawDocument> named(List<String> names) {
+        Set<String> allowed = Set.copyOf(names);
+        return row -> allowed.contains("") || allowed.contains(row.find("name").string());
+    }
+
+    private static void restrictTo(Caller caller, String ownerField, BsonValue owner) {
+        FieldPath path = FieldPath.of(ownerField);
+        caller.permit()
+                .restrictRows(rows -> rows.filter(row -> {
+                    RawCursor found = path.find(row);
+                    return found != null && found.value().equals(owner);
+                }));
     }
 
     /** Listing the shards' operations through a router always needs {@code inprog}, as in MongoDB. */
-    static RawDocument operations(Caller caller, Fields fields, boolean router) {
+    static void operations(Caller caller, Fields fields, boolean router) {
         boolean own = fields.bool("$ownOps", false);
         if (router || !own) {
             caller.require(Resource.CLUSTER, "inprog");
         }
-        return own ? with(fields, "effectiveUsers", caller.user().toBson()) : fields.body();
+        if (own) {
+            restrictTo(caller, "effectiveUsers", caller.user().toBson());
+        }
     }
 
-    /** Returns the command with a filter on its user, if its pipeline lists only that user's operations or sessions. */
-    static Optional<RawDocument> ownRows(Caller caller, Fields fields, boolean router) {
+    /** Restricts a pipeline that lists only its user's operations or sessions, and returns whether it is one. */
+    static boolean ownRows(Caller caller, Fields fields, boolean router) {
         RawCursor stage = fields.requiredDocuments("pipeline").stream()
                 .findFirst()
                 .orElse(RawDocument.EMPTY)
@@ -95,25 +100,30 @@ final class Listings {
                 || fields.sequenceNames().contains("pipeline")
                 || Unambiguous.mayBeSet(stage.document(), "allUsers")
                 || Unambiguous.mayBeSet(stage.document(), "users")) {
-            return Optional.empty();
+            return false;
         }
-        Optional<BsonDocument> filter = switch (stage.name()) {
+        if (stage.copy().next()) {
+            return false;
+        }
+        switch (stage.name()) {
             case "$currentOp" -> {
                 if (router && !BsonBoolean.TRUE.equals(stage.document().get("localOps"))) {
                     caller.require(Resource.CLUSTER, "inprog");
                 }
-                yield Optional.of(
-                        new BsonDocument("effectiveUsers", caller.user().toBson()));
+                restrictTo(caller, "effectiveUsers", caller.user().toBson());
             }
-            case "$listLocalSessions", "$listSessions" ->
-                caller.user().digest().map(digest -> new BsonDocument("_id.uid", digest));
-            default -> Optional.empty();
-        };
-        return filter.filter(_ -> !stage.next()).map(own -> {
-            BsonArray pipeline = new BsonArray(fields.array("pipeline"));
-            pipeline.add(1, new BsonDocument("$match", own));
-            return with(fields, "pipeline", pipeline);
-        });
+            case "$listLocalSessions", "$listSessions" -> {
+                restrictTo(caller, "_id.uid", caller.user().digest().orElseThrow());
+                if (fields.own().isString()) {
+                    // The stage replaces the collection's documents.
+                    caller.permit().extendTo(new Namespace(fields.database(), fields.collection()));
+                }
+            }
+            default -> {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Binds the listed session IDs to the caller, who needs {@code killAnySession} to name another user's. */

@@ -7,6 +7,8 @@ import io.ostraka.command.dispatch.Secrets;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Client;
+import io.ostraka.core.operation.Effect;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,10 +16,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import org.bson.BsonBoolean;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -67,14 +71,36 @@ public final class AuditLog {
     }
 
     /** Whether a command changes users, roles, the schema or the configuration. */
-    public boolean covers(Command<?> command, String database) {
+    public boolean covers(Command<?> command, Fields fields) {
         if (file.isEmpty()) {
             return false;
         }
-        // Users and roles can also be changed by writing to their collections.
+        // A router learns no effects from a write that times out, so writes to the users' database count as attempts.
         return DATA_WRITES.contains(command.name())
-                ? database.equals("admin") && !command.name().equals("bulkWrite")
+                ? fields.database().equals("admin") && (!command.name().equals("bulkWrite") || namesAdmin(fields))
                 : command.needs().kind() == CommandRequirements.Kind.WRITE || CONTROLS.contains(command.name());
+    }
+
+    private static boolean namesAdmin(Fields bulkWrite) {
+        return bulkWrite.documents("nsInfo").orElse(List.of()).stream()
+                .anyMatch(entry -> entry.get("ns") instanceof BsonString name
+                        && name.getValue().startsWith("admin."));
+    }
+
+    /** Records an effect, unless the command's own event describes it. */
+    public void effect(Effect effect, Operation operation, Client client, int result) {
+        if (effect.type().equals(operation.command())) {
+            return;
+        }
+        BsonDocument details = new BsonDocument("command", new BsonString(operation.command()))
+                .append("ns", new BsonString(effect.namespace()));
+        if (!effect.subject().isEmpty()) {
+            details.put("subject", new BsonString(effect.subject()));
+        }
+        if (operation.isInTransaction()) {
+            details.put("inTransaction", BsonBoolean.TRUE);
+        }
+        record(TYPES.getOrDefault(effect.type(), effect.type()), client, details, result);
     }
 
     /** Records a command that {@link #covers} selects, with its error code or 0. */

@@ -54,7 +54,7 @@ public final class Authenticator {
         this.accounts = accounts;
         this.parameters = parameters;
         this.audit = audit;
-        throttle = new LoginThrottle(parameters);
+        throttle = new LoginThrottle(parameters::failureDelayMillis);
     }
 
     public List<Command<?>> commands() {
@@ -105,7 +105,6 @@ public final class Authenticator {
                 if (error.code() != ErrorCode.AUTHENTICATION_FAILED) {
                     throw error;
                 }
-                attempt.user.ifPresent(user -> throttle.failed(operation, user));
                 operation.sleep(Duration.ofMillis(parameters.failureDelayMillis()));
                 throw ErrorCode.AUTHENTICATION_FAILED.because("Authentication failed.");
             }
@@ -122,12 +121,13 @@ public final class Authenticator {
         attempt.mechanism = mechanism;
         ScramExchange exchange = new ScramExchange(scram, payload(attempt.fields));
         QualifiedName user = new QualifiedName(exchange.user(), attempt.fields.database());
-        String challenge = exchange.challenge(credential(find(attempt, user), mechanism));
+        BsonDocument credential = credential(find(attempt, user), mechanism);
+        String challenge = exchange.challenge(credential);
         boolean skip = attempt.fields
                 .document("options")
                 .filter(options -> BsonBoolean.TRUE.equals(options.get("skipEmptyExchange")))
                 .isPresent();
-        attempt.login.conversation = Optional.of(new Login.Conversation(exchange, user, skip));
+        attempt.login.conversation = Optional.of(new Login.Conversation(exchange, user, credential, skip));
         return saslReply(challenge, false);
     }
 
@@ -141,11 +141,16 @@ public final class Authenticator {
                 ErrorCode.PROTOCOL_ERROR.because("saslContinue needs a preceding saslStart on the same connection"));
         login.conversation = Optional.empty();
         attempt.mechanism = conversation.exchange().mechanism();
-        throttle.delay(attempt.operation, conversation.user());
-        // Reading the user again rejects a password that was changed during the conversation.
+        attempt.user = Optional.of(conversation.user());
+        String proof = payload(attempt.fields);
+        String signature = throttle.attempt(
+                attempt.operation,
+                conversation.user(),
+                () -> conversation.exchange().verify(proof, conversation.credential()));
         Account account = find(attempt, conversation.user());
-        String signature =
-                conversation.exchange().verify(payload(attempt.fields), credential(account, attempt.mechanism));
+        if (!credential(account, attempt.mechanism).equals(conversation.credential())) {
+            throw ScramExchange.failure("the password was changed during the login");
+        }
         logIn(attempt, account);
         login.expectsEmptyMessage = !conversation.skipEmptyExchange();
         return saslReply(signature, conversation.skipEmptyExchange());
@@ -212,7 +217,6 @@ public final class Authenticator {
                     "This connection is authenticated as another user. Log out or open a new connection.");
         }
         attempt.login.logIn(accounts.entry(account), account.name());
-        throttle.succeeded(attempt.operation, account.name());
         audit.record("authenticate", client.as(attempt.login.user()), attempt.describe(), 0);
     }
 

@@ -8,6 +8,7 @@ import io.ostraka.core.operation.User;
 import io.ostraka.security.user.Account;
 import io.ostraka.security.user.QualifiedName;
 import java.util.Optional;
+import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class Login {
     /** A SCRAM conversation that waits for the client's proof. */
-    record Conversation(ScramExchange exchange, QualifiedName user, boolean skipEmptyExchange) {}
+    record Conversation(
+            ScramExchange exchange, QualifiedName user, BsonDocument credential, boolean skipEmptyExchange) {}
 
     private record Approval(Account account, Command<?> command, String database, String collection) {}
 

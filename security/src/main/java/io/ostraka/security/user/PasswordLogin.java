@@ -4,6 +4,8 @@ import io.ostraka.command.dispatch.LocalConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonString;
 import org.bson.Document;
@@ -16,8 +18,12 @@ public final class PasswordLogin {
 
     private PasswordLogin() {}
 
-    /** Logs the connection in, or throws AuthenticationFailed. */
-    public static void logIn(LocalConnection connection, QualifiedName user, String password) {
+    /** Logs the connection in, or throws AuthenticationFailed. {@code hashing} runs the CPU-bound step. */
+    public static void logIn(
+            LocalConnection connection,
+            QualifiedName user,
+            String password,
+            Function<Supplier<byte[]>, byte[]> hashing) {
         BsonArray offered = connection
                 .run(
                         "admin",
@@ -38,10 +44,10 @@ public final class PasswordLogin {
                 "n,," + first);
         String[] attributes = challenge.split(",", -1);
         byte[] proof = scram.hmac(
-                scram.saltedPassword(
+                hashing.apply(() -> scram.saltedPassword(
                         secret,
                         Base64.getDecoder().decode(attributes[1].substring(2)),
-                        Integer.parseInt(attributes[2].substring(2))),
+                        Integer.parseInt(attributes[2].substring(2)))),
                 "Client Key");
         String last = "c=biws," + attributes[0];
         byte[] signature = scram.hmac(scram.hash(proof), first + "," + challenge + "," + last);

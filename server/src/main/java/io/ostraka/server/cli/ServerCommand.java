@@ -102,6 +102,7 @@ final class ServerCommand {
 
             StartupWarnings.files(settings.maxConns());
             ProcessSettings process = process(settings, log, arguments);
+            StartupWarnings.key(process.key());
             StartupWarnings.bound(settings.bindIps(), process.security().authorization());
             console.catchSignals(STOP_SECONDS);
             console.abortOnFatalErrors();

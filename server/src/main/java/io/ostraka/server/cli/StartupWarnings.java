@@ -1,5 +1,6 @@
 package io.ostraka.server.cli;
 
+import io.ostraka.wire.auth.ClusterKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,6 +19,14 @@ final class StartupWarnings {
     private static final int OWN_FILES = 2_000;
 
     private StartupWarnings() {}
+
+    static void key(ClusterKey key) {
+        if (key.hasShortKey()) {
+            warn(
+                    20_000_302,
+                    "The key file holds a short key, which can be guessed from recorded traffic between members. Rotate to a key from 'openssl rand -base64 756'");
+        }
+    }
 
     /** Warns if access control is off, and again if other machines can then connect. */
     static void bound(List<String> bindIps, boolean authorization) {

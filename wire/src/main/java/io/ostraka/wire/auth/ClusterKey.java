@@ -7,6 +7,7 @@ import io.ostraka.wire.tls.TlsMode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import org.bson.BsonBinary;
 import org.jspecify.annotations.NullMarked;
 
 /** The credentials with which the processes of a cluster authenticate each other. Thread-safe. */
@@ -19,17 +20,17 @@ public final class ClusterKey {
     public static final int MAX_KEYS = 2;
 
     private final Optional<SharedSecret> unsecured;
-    private final List<SharedSecret> keys;
+    private final SaltedKeys keys;
+    private final Optional<BsonBinary> salt;
     private final Optional<Tls> tls;
     private volatile Optional<ClusterAuthMode> mode;
 
     private ClusterKey(
-            Optional<SharedSecret> unsecured,
-            List<SharedSecret> keys,
-            Optional<ClusterAuthMode> mode,
-            Optional<Tls> tls) {
+            Optional<SharedSecret> unsecured, SaltedKeys keys, Optional<ClusterAuthMode> mode, Optional<Tls> tls) {
         this.unsecured = unsecured;
         this.keys = keys;
+        salt = keys.isEmpty() ? Optional.empty() : Optional.of(new BsonBinary(SharedSecret.randomBytes()));
+        var _ = keys.derive(salt); // Keeps the cost out of the first handshake.
         this.mode = mode;
         this.tls = tls;
     }
@@ -38,7 +39,7 @@ public final class ClusterKey {
     public static ClusterKey of(String secret) {
         return new ClusterKey(
                 Optional.of(new SharedSecret(secret.getBytes(StandardCharsets.UTF_8))),
-                List.of(),
+                new SaltedKeys(List.of()),
                 Optional.empty(),
                 Optional.empty());
     }
@@ -49,8 +50,7 @@ public final class ClusterKey {
             throw BAD_VALUE.because("clusterAuthMode %s requires --keyFile.", mode);
         }
         checkCertificates(mode, tls);
-        return new ClusterKey(
-                Optional.empty(), keys.stream().map(SharedSecret::derive).toList(), Optional.of(mode), tls);
+        return new ClusterKey(Optional.empty(), new SaltedKeys(keys), Optional.of(mode), tls);
     }
 
     private static void checkCertificates(ClusterAuthMode mode, Optional<Tls> tls) {
@@ -100,9 +100,19 @@ public final class ClusterKey {
         mode = Optional.of(next);
     }
 
-    /** Returns the keys that authenticate a member in the current mode. */
-    public List<SharedSecret> keys() {
-        return mode.equals(Optional.of(ClusterAuthMode.X509)) ? List.of() : keys;
+    /** The random salt with which peers derive their proofs for this process; empty without a key file. */
+    public Optional<BsonBinary> salt() {
+        return salt;
+    }
+
+    /** Whether a key is short enough to be guessed from a recorded handshake. */
+    public boolean hasShortKey() {
+        return keys.hasShortKey();
+    }
+
+    /** Returns the keys that authenticate a member in the current mode, for the salt of a handshake. */
+    public List<SharedSecret> keys(Optional<BsonBinary> agreedSalt) {
+        return mode.equals(Optional.of(ClusterAuthMode.X509)) ? List.of() : keys.derive(agreedSalt);
     }
 
     /** Whether a verified certificate with this subject authenticates a member in the current mode. */
@@ -113,6 +123,6 @@ public final class ClusterKey {
 
     /** Creates a signer of cluster times, if access control is enforced and there is a key. */
     public Optional<ClusterTimeSigner> timeSigner() {
-        return isEnforced() && !keys.isEmpty() ? Optional.of(new ClusterTimeSigner(keys)) : Optional.empty();
+        return isEnforced() && !keys.isEmpty() ? Optional.of(new ClusterTimeSigner()) : Optional.empty();
     }
 }

@@ -5,32 +5,30 @@ import static io.ostraka.core.error.ErrorCode.TIME_PROOF_MISMATCH;
 import io.ostraka.core.bson.Bytes;
 import io.ostraka.core.bson.RawDocument;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.SequencedMap;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
-/** Signs cluster times with the first cluster key, and verifies them with any. Thread-safe. */
+/** Signs cluster times with a random key of this process, so that a signature reveals nothing about the key file. Thread-safe. */
 @NullMarked
 public final class ClusterTimeSigner {
     /** Times that differ only in these bits share a signature, so most replies reuse the cached one. */
     private static final long RANGE_MASK = 0xFFFF;
 
     private static final int HASH_BYTES = 20;
+    private static final int KEY_ID_BITS = 62;
 
     private record SignedRange(long end, RawDocument field) {}
 
-    private final SequencedMap<Long, SharedSecret> keysById = new LinkedHashMap<>();
+    private final SharedSecret key = new SharedSecret(SharedSecret.randomBytes());
+    private final long keyId;
     private volatile SignedRange cached = new SignedRange(0, RawDocument.EMPTY);
 
-    ClusterTimeSigner(List<SharedSecret> keys) {
+    ClusterTimeSigner() {
         // The top bits are fixed: JavaScript drivers would echo a small ID as a double.
-        keys.forEach(key -> keysById.put((Bytes.getLong(key.sign("keyId"), 0) >>> 2) | (1L << 62), key));
+        keyId = (Bytes.getLong(key.sign("keyId"), 0) >>> 2) | (1L << KEY_ID_BITS);
     }
 
     /** Returns a document that holds the {@code signature} field for a time. */
@@ -38,13 +36,12 @@ public final class ClusterTimeSigner {
         long end = time.getValue() | RANGE_MASK;
         SignedRange range = cached;
         if (range.end() != end) {
-            Map.Entry<Long, SharedSecret> key = keysById.firstEntry();
             range = new SignedRange(
                     end,
                     RawDocument.of(new BsonDocument(
                             "signature",
-                            new BsonDocument("hash", new BsonBinary(hash(key.getValue(), end)))
-                                    .append("keyId", new BsonInt64(key.getKey())))));
+                            new BsonDocument("hash", new BsonBinary(hash(key, end)))
+                                    .append("keyId", new BsonInt64(keyId)))));
             cached = range;
         }
         return range.field();
@@ -53,16 +50,18 @@ public final class ClusterTimeSigner {
     /**
      * Verifies the signature in a {@code $clusterTime} document. Throws TimeProofMismatch if it is wrong.
      *
-     * @return false if it names no known key, which is normal during a key rotation or a transition to authentication
+     * <p>Another process's signature cannot be verified. Its time is accepted, as causal consistency requires, and the
+     * clock limits how far it advances.
+     *
+     * @return false if the time is unsigned, which is normal during a transition to authentication
      */
     public boolean verify(BsonTimestamp time, RawDocument gossip) {
         if (!(gossip.get("signature") instanceof BsonDocument signature)
                 || !(signature.get("keyId") instanceof BsonInt64 id)) {
             return false;
         }
-        SharedSecret key = keysById.get(id.getValue());
-        if (key == null) {
-            return false;
+        if (id.getValue() != keyId) {
+            return id.getValue() >>> KEY_ID_BITS == 1;
         }
         if (!SharedSecret.matches(hash(key, time.getValue() | RANGE_MASK), signature.get("hash"))) {
             throw TIME_PROOF_MISMATCH.because("Proof does not match the cluster time");

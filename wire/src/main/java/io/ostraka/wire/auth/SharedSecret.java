@@ -3,6 +3,7 @@ package io.ostraka.wire.auth;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
+import java.security.SecureRandom;
 import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class SharedSecret {
     private static final String ALGORITHM = "HmacSHA256";
-    private static final byte[] SALT = "ostraka cluster key".getBytes(StandardCharsets.UTF_8);
+    private static final SecureRandom RANDOM = new SecureRandom();
     private static final int ITERATIONS = 15_000;
     private static final int KEY_BITS = 256;
 
@@ -26,11 +27,17 @@ public final class SharedSecret {
         key = new SecretKeySpec(secret, ALGORITHM);
     }
 
+    static byte[] randomBytes() {
+        byte[] bytes = new byte[KEY_BITS / Byte.SIZE];
+        RANDOM.nextBytes(bytes);
+        return bytes;
+    }
+
     /** Stretches a key with PBKDF2, which slows down guessing it from a recorded proof. */
-    static SharedSecret derive(String key) {
+    static SharedSecret derive(String key, byte[] salt) {
         try {
             return new SharedSecret(SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
-                    .generateSecret(new PBEKeySpec(key.toCharArray(), SALT, ITERATIONS, KEY_BITS))
+                    .generateSecret(new PBEKeySpec(key.toCharArray(), salt, ITERATIONS, KEY_BITS))
                     .getEncoded());
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("PBKDF2 is unavailable", e);

@@ -7,6 +7,8 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.auth.SharedSecret;
 import io.ostraka.wire.message.ClusterProtocol;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
@@ -32,6 +34,7 @@ final class ClientHandshake {
                 .put(ClusterProtocol.HELLO, 1)
                 .put("v", ClusterProtocol.VERSION)
                 .put("nonce", new BsonBinary(mine))
+                .put(ClusterProtocol.SALT, true)
                 .put(ClusterProtocol.SECURED, parts.key().mode().isPresent())
                 .put("$db", "admin")
                 .build();
@@ -54,11 +57,16 @@ final class ClientHandshake {
             // The TLS handshake has already authenticated the server.
             authenticated = ask.apply(prove.put("x509", true).build()).find("ok") != null;
         } else {
+            List<SharedSecret> keys = key.keys(
+                    answer.get(ClusterProtocol.SALT) instanceof BsonBinary salt
+                                    && salt.getData().length == ClusterProtocol.NONCE
+                            ? Optional.of(salt)
+                            : Optional.empty());
             BsonArray proofs = new BsonArray();
-            key.keys().forEach(secret -> proofs.add(new BsonBinary(secret.clientProof(mine, theirs))));
+            keys.forEach(secret -> proofs.add(new BsonBinary(secret.clientProof(mine, theirs))));
             BsonValue proof = ask.apply(prove.put("proofs", proofs).build()).get("proof");
-            authenticated = key.keys().stream()
-                    .anyMatch(secret -> SharedSecret.matches(secret.serverProof(mine, theirs), proof));
+            authenticated =
+                    keys.stream().anyMatch(secret -> SharedSecret.matches(secret.serverProof(mine, theirs), proof));
         }
         if (!authenticated) {
             throw AUTHENTICATION_FAILED.because("the process at %s does not have this cluster's key", address);

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinTask;
+import org.bson.BsonArray;
 import org.bson.BsonTimestamp;
 
 /**
@@ -294,6 +295,9 @@ public final class ClusterClient implements AutoCloseable {
         if (reply.get("operationTime") instanceof BsonTimestamp time) {
             BsonTimestamp written = gossip.get(ClusterProtocol.WRITE_TIME) instanceof BsonTimestamp own ? own : time;
             parts.time().answered(time, written, operation);
+        }
+        if (gossip.get(ClusterProtocol.EFFECTS) instanceof BsonArray effects) {
+            operation.writes().effects().addAll(effects);
         }
         if (gossip.get("clusterTime") instanceof BsonTimestamp time) {
             parts.time().heard(time, true);

@@ -50,6 +50,12 @@ public final class ClusterProtocol {
     /** The field in a reply's {@code $clusterTime} that a router reports as the {@code operationTime} of a write. */
     public static final String WRITE_TIME = "writeTime";
 
+    /** The field in a reply's {@code $clusterTime} with the effects that a router records in its audit log. */
+    public static final String EFFECTS = "effects";
+
+    /** Requests a salt for the key in the first message, and carries it in the reply. Earlier releases omit it. */
+    public static final String SALT = "salt";
+
     /** The version of what our own processes say to each other; one byte. */
     public static final int VERSION = 1;
     /** Bytes of a nonce, and of a proof. */

@@ -27,6 +27,7 @@ final class ClusterHandshake {
     private final Ids ids;
     private byte[] clientNonce;
     private byte[] serverNonce;
+    private Optional<BsonBinary> salt = Optional.empty();
     private boolean secured;
     private boolean proven;
     private boolean exclusive;
@@ -71,6 +72,8 @@ final class ClusterHandshake {
             RawBuilder challenge = new RawBuilder().put("nonce", new BsonBinary(serverNonce));
             if (secured) {
                 challenge.put(ClusterProtocol.SECURED, true);
+                salt = key.salt().filter(_ -> body.find(ClusterProtocol.SALT) != null);
+                salt.ifPresent(own -> challenge.put(ClusterProtocol.SALT, own));
             } else {
                 challenge.put("proof", new BsonBinary(unsecuredKey().serverProof(clientNonce, serverNonce)));
             }
@@ -105,7 +108,7 @@ final class ClusterHandshake {
 
     private SharedSecret provenKey(RawDocument body) {
         if (body.get("proofs") instanceof BsonArray proofs && proofs.size() <= ClusterKey.MAX_KEYS) {
-            for (SharedSecret secret : key.keys()) {
+            for (SharedSecret secret : key.keys(salt)) {
                 byte[] expected = secret.clientProof(clientNonce, serverNonce);
                 if (proofs.stream().anyMatch(proof -> SharedSecret.matches(expected, proof))) {
                     return secret;

@@ -110,7 +110,7 @@ public final class AnalyzerCommands {
         RunContext context = opener.spilling(opener.context(operation), true, operation);
         try (SnapshotOpener.Opened opened = opener.open(operation, request.namespace())) {
             ForeignCollections collections = ForeignReads.in(
-                            opened.view(), request.namespace().database(), context)
+                            operation, opened.view(), request.namespace().database(), context)
                     .foreign();
             return new ShardKeyAnalyzer(
                             request.key(),

@@ -53,10 +53,19 @@ public final class ListCollectionsCommand extends DeclaredCommand<ListCollection
                     .forEach(all::add);
             shown = all.stream()
                     .filter(entry -> !entry.namespace().equals(Catalog.SET_CONFIG))
-                    .filter(entry -> request.filter().isEmpty() || wanted.test(shown(entry, false)))
-                    .map(entry -> shown(entry, request.nameOnly()))
+                    .map(entry ->
+                            shown(entry, request.nameOnly() && request.filter().isEmpty()))
                     .toList();
         }
+        shown = operation.client().permit().visible(shown).stream()
+                .filter(wanted::test)
+                .map(row -> request.nameOnly()
+                        ? new RawBuilder()
+                                .element(row.find("name"))
+                                .element(row.find("type"))
+                                .build()
+                        : row)
+                .toList();
         return FirstBatch.of(shown, request.namespace(), request.batchSize(), cursors, operation);
     }
 

@@ -53,7 +53,7 @@ public final class ListDatabasesCommand extends DeclaredCommand<ListDatabasesReq
                 row.put("sizeOnDisk", held.bytes()).put("empty", held.documents() == 0);
             }
             RawDocument shown = row.build();
-            if (wanted.test(shown)) {
+            if (operation.client().permit().visible(List.of(shown)).stream().anyMatch(wanted::test)) {
                 reply.put(Integer.toString(count++), shown);
                 total += held.bytes();
             }

@@ -203,8 +203,8 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
                             ? "an empty pipeline"
                             : request.pipeline().getFirst().firstName());
         }
-        SnapshotOpener.Opened opened = open(request, pipeline.readsOthers(), operation);
-        RunContext context = ForeignReads.in(opened.view(), request.database(), plain);
+        SnapshotOpener.Opened opened = open(reading, request, pipeline.readsOthers(), operation);
+        RunContext context = ForeignReads.in(operation, opened.view(), request.database(), plain);
         try {
             if (pipeline.readsOthers()) {
                 ForeignReads.checkColocated(request, opened.view(), operation);
@@ -216,7 +216,8 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         }
     }
 
-    private SnapshotOpener.Opened open(AggregateRequest request, boolean readsOthers, Operation operation) {
+    static SnapshotOpener.Opened open(
+            SnapshotOpener reading, AggregateRequest request, boolean readsOthers, Operation operation) {
         if (request.collection().isEmpty()) {
             return new SnapshotOpener.Opened(reading.view(operation, _ -> readsOthers), Optional.empty());
         }
@@ -262,6 +263,7 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
             throw UNRECOGNIZED_STAGE.because("Unrecognized pipeline stage name: '%s'", name);
         }
         BsonDocument options = source.isDocument() ? source.asDocument() : new BsonDocument();
-        return DocumentStream.of(stage.documents(opened, request.namespace(), options, operation));
+        return DocumentStream.of(
+                operation.client().permit().visible(stage.documents(opened, request.namespace(), options, operation)));
     }
 }

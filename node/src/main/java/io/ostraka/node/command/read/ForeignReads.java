@@ -4,6 +4,7 @@ import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Permit;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.ResolvedView;
 import io.ostraka.node.view.CollectionSource;
@@ -12,11 +13,11 @@ import io.ostraka.node.view.View;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.pipeline.Pipeline;
+import io.ostraka.query.pipeline.ViewBoundary;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.ForeignCollections;
 import io.ostraka.query.run.RunContext;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
@@ -26,16 +27,19 @@ public final class ForeignReads implements ForeignCollections {
     private final View view;
     private final String database;
     private final RunContext context;
+    private final Permit permit;
 
-    private ForeignReads(View view, String database, RunContext context) {
+    private ForeignReads(View view, String database, RunContext context, Permit permit) {
+        this.permit = permit;
         this.view = view;
         this.database = database;
         this.context = context;
     }
 
     /** Returns a context for a snapshot, which must outlive the streams opened from it. */
-    public static RunContext in(View view, String database, RunContext context) {
-        return context.with(new ForeignReads(view, database, context));
+    public static RunContext in(Operation operation, View view, String database, RunContext context) {
+        return context.with(
+                new ForeignReads(view, database, context, operation.client().permit()));
     }
 
     /** Refuses a router's pipeline unless this shard holds all documents of each foreign collection. */
@@ -59,14 +63,19 @@ public final class ForeignReads implements ForeignCollections {
         RunContext own = context.with(this);
         Optional<ResolvedView> shown =
                 collection.flatMap(name -> ResolvedView.of(view.catalog(), new Namespace(database, name)));
-        List<RawDocument> all =
-                new ArrayList<>(shown.map(ResolvedView::pipeline).orElse(List.of()));
-        all.addAll(stages);
+        shown.ifPresent(resolved -> {
+            Namespace name = new Namespace(database, collection.orElseThrow());
+            ViewBoundary.enter(permit, name, resolved.source(), resolved.pipeline());
+            ViewBoundary.checkCollation(name, resolved.pipeline(), resolved.collation(), context.collation());
+        });
+        List<RawDocument> all = shown.map(resolved -> ViewBoundary.join(resolved.pipeline(), stages))
+                .orElse(stages);
         Pipeline pipeline = Pipeline.optimized(all, Variables.of(let, context));
         if (collection.isEmpty()) {
             return pipeline.open(DocumentStream.of(List.of()), own);
         }
         Namespace source = shown.map(ResolvedView::source).orElseGet(() -> new Namespace(database, collection.get()));
+        permit.check(source);
         Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(view.readable(source)));
         FindQuery query = new FindQuery(
                 pushdown.filter(),

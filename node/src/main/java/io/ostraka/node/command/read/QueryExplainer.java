@@ -122,15 +122,18 @@ public final class QueryExplainer {
         Namespace namespace =
                 new Namespace(request.database(), request.collection().orElse("cmd.aggregate"));
         try (SnapshotOpener.Opened opened =
-                reading.open(operation, namespace, each -> pipeline.readsOthers() || each.equals(namespace))) {
+                AggregateCommand.open(reading, request, pipeline.readsOthers(), operation)) {
             ForeignReads.checkColocated(request, opened.view(), operation);
             Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(opened.collection()));
             FindQuery query =
                     AggregateCommand.query(request, pushdown, reading.collation(namespace, request.collation()));
             if (pushdown.rest().stages().isEmpty()) {
-                return query(namespace, query, PlanConsumer.READ, command, verbosity, operation);
+                BsonDocument shown = new BsonDocument("explainVersion", new BsonString("1"));
+                shown.putAll(parts(opened, namespace, query, PlanConsumer.READ, verbosity, operation));
+                return finish(shown, command);
             }
             RunContext context = ForeignReads.in(
+                    operation,
                     opened.view(),
                     request.database(),
                     reading.context(operation).with(query.collation()));

@@ -32,6 +32,7 @@ import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.collation.Collation;
+import io.ostraka.query.pipeline.ViewBoundary;
 import io.ostraka.query.run.AllowedIndexes;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.SpillSpace;
@@ -88,6 +89,7 @@ public final class SnapshotOpener {
 
     /** Opens a snapshot for a command that also reads the collections matching {@code concerned}. */
     public Opened open(Operation operation, Namespace namespace, Predicate<Namespace> concerned) {
+        operation.client().permit().check(namespace);
         guard.arrive(operation, namespace);
         try {
             return openChecked(operation, namespace, concerned);
@@ -157,6 +159,8 @@ public final class SnapshotOpener {
         if (operation.options().shardVersion().isPresent() && resolved.isPresent()) {
             throw resolved.get().forRouter(namespace);
         }
+        resolved.ifPresent(
+                view -> ViewBoundary.enter(operation.client().permit(), namespace, view.source(), view.pipeline()));
         return resolved;
     }
 

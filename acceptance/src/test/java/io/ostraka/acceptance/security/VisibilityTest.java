@@ -1,0 +1,247 @@
+package io.ostraka.acceptance.security;
+
+import static io.ostraka.acceptance.security.AccessCluster.code;
+import static io.ostraka.acceptance.security.AccessCluster.createUser;
+import static io.ostraka.acceptance.security.AccessCluster.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.MongoClient;
+import io.ostraka.acceptance.support.Awaiting;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What a restricted user can learn from views and listings, and what the audit log records, on a member and a router. */
+class VisibilityTest {
+    private static final String LOOSE = "collation: {locale: 'en', strength: 1, alternate: 'shifted'}";
+    private static AccessCluster cluster;
+
+    private record Server(String host, MongoClient root, MongoClient tenant) {}
+
+    private static final List<Server> SERVERS = new ArrayList<>();
+
+    @BeforeAll
+    static void start(@TempDir Path directory) {
+        cluster = new AccessCluster(directory);
+        run(cluster.client(cluster.router, "root"), "{shardCollection: 'd.rows', key: {_id: 'hashed'}, $db: 'admin'}");
+        for (String host : List.of(cluster.member, cluster.router)) {
+            MongoClient root = cluster.client(host, "root");
+            """
+{insert: 'rows', documents: [{_id: 1, tenant: 'acme', pin: '1234'}, {_id: 2, tenant: 'ACME', pin: 'secret'}, {_id: 3, tenant: 'ac-me', pin: 'secret'}]}
+{createIndexes: 'rows', indexes: [{key: {pin: 1}, name: 'pin'}]}
+{create: 'open', validator: {a: {$ne: 'secret'}}}
+{insert: 'open', documents: [{_id: 1}]}
+{insert: 'cmd.aggregate', documents: [{pin: 'secret'}]}
+{insert: 'c', documents: [{}], $db: 'secret'}
+{create: 'acme', viewOn: 'rows', pipeline: [{$match: {tenant: 'acme'}}]}
+{create: 'byRole', viewOn: 'rows', pipeline: [{$match: {$expr: {$in: ['$tenant', '$$USER_ROLES.role']}}}]}
+{create: 'masked', viewOn: 'rows', pipeline: [{$unset: 'pin'}]}
+{create: 'sorted', viewOn: 'rows', pipeline: [{$sort: {pin: 1}}, {$unset: 'pin'}]}
+{create: 'joined', viewOn: 'open', pipeline: [{$unionWith: {coll: 'rows', pipeline: [{$unset: 'pin'}]}}]}
+{createRole: 'acme', privileges: [], roles: []}
+""".lines().forEach(command -> run(root, command));
+            for (String name : List.of("open", "acme", "byRole", "masked", "sorted", "joined", "own")) {
+                run(
+                        root,
+                        "{grantPrivilegesToRole: 'acme', privileges: [{resource: {db: 'd', collection: '" + name
+                                + "'}, actions: ['find', 'createCollection']}]}");
+            }
+            createUser(root, "Root", "[{role: 'acme', db: 'd'}]");
+            SERVERS.add(new Server(host, root, cluster.client(host, "Root")));
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    static List<Server> servers() {
+        return SERVERS;
+    }
+
+    private static List<Document> rows(MongoClient client, String command) {
+        return run(client, command).get("cursor", Document.class).getList("firstBatch", Document.class);
+    }
+
+    private static String aggregate(String source, String stages, String options) {
+        return "{aggregate: '" + source + "', pipeline: [" + stages + "], cursor: {}, " + options + "}";
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void aCollationCannotWidenAView(Server server) {
+        for (String view : List.of("acme", "byRole")) {
+            for (String template : List.of(
+                    "{$unionWith: 'VIEW'}",
+                    "{$lookup: {from: 'VIEW', pipeline: [], as: 'r'}}",
+                    "{$facet: {a: [{$unionWith: 'VIEW'}]}}",
+                    "{$graphLookup: {from: 'VIEW', startWith: 2, connectFromField: 'a', connectToField: '_id', as: 'r'}}")) {
+                String stage = template.replace("VIEW", view);
+                assertThat(code(server.tenant, aggregate("open", stage, LOOSE)))
+                        .as(stage)
+                        .isEqualTo(167);
+                assertThat(rows(server.tenant, aggregate("open", stage, "")).toString())
+                        .doesNotContain("secret");
+            }
+        }
+        run(server.tenant, "{create: 'own', viewOn: 'acme', pipeline: [], " + LOOSE + "}");
+        assertThat(code(server.tenant, "{find: 'own'}")).isEqualTo(167);
+        assertThat(rows(server.tenant, aggregate("open", "{$unionWith: 'masked'}", LOOSE)))
+                .hasSize(4);
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void metadataDoesNotRevealARemovedField(Server server) {
+        String sortKey = "{$project: {k: {$meta: 'sortKey'}}}";
+        assertThat(List.of(
+                        aggregate("masked", "{$project: {k: {$meta: 'indexKey'}}}", "hint: 'pin'"),
+                        "{find: 'masked', projection: {k: {$meta: 'indexKey'}}, hint: 'pin'}",
+                        aggregate("masked", "{$ostrakaTell: [{$meta: 'indexKey'}]}", "hint: 'pin'"),
+                        aggregate("sorted", sortKey, ""),
+                        aggregate(
+                                "open",
+                                "{$unionWith: {coll: 'sorted', pipeline: [{$project: {k: {$meta: 'indexKey'}}}]}}",
+                                "")))
+                .allSatisfy(command -> assertThat(rows(server.tenant, command))
+                        .hasSizeGreaterThan(2)
+                        .asString()
+                        .doesNotContain("secret"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void expressionsRunOnlyOnTheRowsOfAView(Server server) {
+        for (String view : List.of("acme", "byRole")) {
+            for (String filter : List.of(
+                    "{$expr: {$toInt: '$pin'}}", "{$or: [{pin: {$gt: ''}, $expr: {$toInt: '$pin'}}, {_id: 9}]}")) {
+                assertThat(rows(server.tenant, aggregate(view, "{$match: " + filter + "}", "")))
+                        .hasSize(1);
+            }
+            for (String variable : List.of("USER_ROLES", "CURRENT", "ROOT")) {
+                assertThat(code(
+                                server.tenant,
+                                aggregate(view, "", "let: {" + variable + ": {role: ['ACME'], tenant: 'acme'}}")))
+                        .isEqualTo(9);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void aCursorKeepsAccessToTheSourcesOfItsView(Server server) {
+        assertThat(server.tenant
+                        .getDatabase("d")
+                        .getCollection("joined")
+                        .aggregate(List.of())
+                        .batchSize(0)
+                        .into(new ArrayList<>()))
+                .hasSize(4);
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void listingFiltersRunOnlyOnVisibleRowsAndFields(Server server) {
+        String list = "{listCollections: 1, nameOnly: true, authorizedCollections: true, filter: ";
+        assertThat(rows(server.tenant, list + "{$expr: {$toInt: '$options.viewOn'}}}"))
+                .isEmpty();
+        assertThat(rows(server.tenant, list + "{'options.validator': {$exists: true}}}"))
+                .isEmpty();
+        assertThat(rows(server.tenant, list + "{type: 'collection'}}"))
+                .containsExactly(Document.parse("{name: 'open', type: 'collection'}"));
+        assertThat(rows(server.root, list + "{'options.validator': {$exists: true}}}"))
+                .hasSize(1);
+        assertThat(run(
+                                server.tenant,
+                                "{listDatabases: 1, filter: {$expr: {$or: [{$eq: ['$name', 'd']}, {$toInt: '$name'}]}}, $db: 'admin'}")
+                        .getList("databases", Document.class))
+                .hasSize(1);
+    }
+
+    @Test
+    void ownOperationsExcludeThoseOfOthers() throws InterruptedException {
+        Server member = SERVERS.getFirst();
+        MongoClient busy = cluster.client(member.host, "root");
+        Thread query = Thread.ofVirtual().start(() -> {
+            try (var stream = busy.getDatabase("secret")
+                    .watch()
+                    .comment("secret")
+                    .maxAwaitTime(1, TimeUnit.MINUTES)
+                    .cursor()) {
+                stream.next();
+            }
+        });
+        Awaiting.await(() -> run(member.root, "{currentOp: 1, op: 'getmore', $db: 'admin'}")
+                .toString()
+                .contains("secret"));
+        assertThat(run(
+                        member.tenant,
+                        "{currentOp: 1, $ownOps: true, $expr: {$toInt: '$command.comment'}, $db: 'admin'}"))
+                .containsEntry("inprog", List.of());
+        // The names "Root" and "root" are equal in this collation.
+        assertThat(rows(
+                        member.tenant,
+                        "{aggregate: 1, pipeline: [{$currentOp: {}}], cursor: {}, $db: 'admin', " + LOOSE + "}"))
+                .hasSize(1);
+        run(member.root, "{insert: 'c', documents: [{}], $db: 'secret'}");
+        query.join();
+    }
+
+    @Test
+    void explainingAPipelineWithoutACollectionReadsNone() {
+        assertThat(run(
+                                SERVERS.getFirst().tenant,
+                                "{explain: {aggregate: 1, pipeline: [{$match: {$expr: {$toInt: '$pin'}}}], cursor: {}}}")
+                        .get("executionStats", Document.class))
+                .containsEntry("totalDocsExamined", 0);
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void theAuditLogRecordsEffects(Server server) throws IOException {
+        createUser(server.root, "promoted", "[]");
+        MongoClient promoted = cluster.client(server.host, "promoted");
+        assertThat(code(promoted, "{find: 'rows'}")).isEqualTo(13);
+        assertThat(
+                        events(
+                                server,
+                                "{bulkWrite: 1, nsInfo: [{ns: 'admin.system.users'}], ops: [{update: 0, filter: {user: 'promoted'}, updateMods: {$set: {roles: [{role: 'root', db: 'admin'}]}}}], $db: 'admin'}"))
+                .contains("directAuthMutation admin.system.users admin.promoted");
+        assertThat(code(promoted, "{find: 'rows'}")).isZero();
+        assertThat(events(server, "{insert: 'implicit', documents: [{}]}")).contains("createCollection d.implicit");
+        assertThat(events(server, "{insert: 'implicit', documents: [{}]}")).isEmpty();
+        assertThat(events(server, aggregate("open", "{$merge: 'merged'}", ""))).contains("createCollection d.merged");
+        assertThat(events(server, aggregate("open", "{$out: 'implicit'}", "")))
+                .contains("replaceCollection d.implicit");
+        assertThat(events(server, "{drop: 'implicit'}")).containsExactly("dropCollection d.implicit");
+    }
+
+    /** Runs a command, and returns the events that the client's own server recorded for it. */
+    private static List<String> events(Server server, String command) throws IOException {
+        String remote = run(server.root, "{whatsmyuri: 1}").getString("you");
+        int before = Files.readAllLines(cluster.auditLog).size();
+        run(server.root, command);
+        return Files.readAllLines(cluster.auditLog).stream()
+                .skip(before)
+                .map(Document::parse)
+                .filter(event -> event.getString("remote").equals(remote))
+                .map(event -> {
+                    Document details = event.get("param", Document.class);
+                    return String.join(
+                                    " ", event.getString("atype"), details.getString("ns"), details.get("subject", ""))
+                            .strip();
+                })
+                .toList();
+    }
+}

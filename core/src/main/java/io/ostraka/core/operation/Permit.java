@@ -1,0 +1,44 @@
+package io.ostraka.core.operation;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The result of authorizing one request, which execution consults. A cursor keeps the permit of the request that opened
+ * it. Thread-safe.
+ */
+@NullMarked
+public interface Permit {
+    /** For cluster members, and for all clients without access control. */
+    Permit UNRESTRICTED = new Permit() {
+        @Override
+        public void check(Namespace namespace) {}
+
+        @Override
+        public void extendTo(Namespace namespace) {}
+
+        @Override
+        public boolean hidesRows() {
+            return false;
+        }
+
+        @Override
+        public List<RawDocument> visible(List<RawDocument> rows) {
+            return rows;
+        }
+    };
+
+    /** Throws Unauthorized if execution has resolved a namespace that authorization did not check. */
+    void check(Namespace namespace);
+
+    /** Adds a namespace that the server reads on the user's behalf, such as the source of a permitted view. */
+    void extendTo(Namespace namespace);
+
+    /** Whether {@link #visible} can remove rows or fields. */
+    boolean hidesRows();
+
+    /** Returns the rows and fields of a listing that the user may see. Call it before any filter or stage runs. */
+    List<RawDocument> visible(List<RawDocument> rows);
+}

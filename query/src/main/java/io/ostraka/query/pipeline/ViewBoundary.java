@@ -1,0 +1,88 @@
+package io.ostraka.query.pipeline;
+
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Permit;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.query.collation.Collation;
+import io.ostraka.query.run.Metadata;
+import io.ostraka.query.stage.Stage;
+import io.ostraka.query.timeseries.TimeSeries;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.bson.BsonType;
+import org.jspecify.annotations.NullMarked;
+
+/** Joins a view's stages to those of its reader, so that the reader cannot widen the view or see what it removes. */
+@NullMarked
+public final class ViewBoundary {
+    private static final RawDocument DROP_METADATA = RawDocument.of(new Stage.Untold().toBson());
+    private static final Set<String> KEEP_ALL_FIELDS =
+            Set.of("$geoNear", "$limit", "$match", "$sample", "$skip", "$sort");
+    private static final Set<Metadata> REVEAL_FIELDS =
+            Set.of(Metadata.INDEX_KEY, Metadata.SORT_KEY, Metadata.GEO_NEAR_DISTANCE);
+
+    private ViewBoundary() {}
+
+    /** Returns the view's stages followed by the reader's. Metadata that can hold a removed field ends with the view. */
+    public static List<RawDocument> join(List<RawDocument> view, List<RawDocument> reader) {
+        List<RawDocument> all = new ArrayList<>(view);
+        all.addAll(reader);
+        // Metadata exists only if a stage names it, and the extra stage would block optimizations.
+        if (!view.stream().allMatch(stage -> KEEP_ALL_FIELDS.contains(String.valueOf(stage.firstName())))
+                && all.stream()
+                        .anyMatch(stage -> !Collections.disjoint(Metadata.named(stage.toBson()), REVEAL_FIELDS))) {
+            all.add(view.size(), DROP_METADATA);
+        }
+        return all;
+    }
+
+    /** Checks that a request may read a view, and permits the namespaces that the view reads. */
+    public static void enter(Permit permit, Namespace view, Namespace source, List<RawDocument> stages) {
+        permit.check(view);
+        permit.extendTo(source);
+        Pipeline.collectionsNamed(stages).forEach(name -> permit.extendTo(new Namespace(source.database(), name)));
+    }
+
+    /** Throws OptionNotSupportedOnView if the reader's collation could change the result of the view's stages. */
+    public static void checkCollation(Namespace view, List<RawDocument> stages, Collation own, Collation reader) {
+        if (!own.equals(reader)
+                && TimeSeries.behind(view).isEmpty()
+                && stages.stream().anyMatch(ViewBoundary::mayCompareStrings)) {
+            throw ErrorCode.OPTION_NOT_SUPPORTED_ON_VIEW.because(
+                    "Cannot override a view's default collation: %s has %s", view, own);
+        }
+    }
+
+    private static boolean mayCompareStrings(RawDocument stage) {
+        RawCursor argument = stage.cursor();
+        return argument.next()
+                && switch (argument.name()) {
+                    case "$count", "$limit", "$sample", "$skip", "$unset", "$unwind" -> false;
+                    case "$addFields", "$project", "$set" ->
+                        contains(argument, field -> field.name().startsWith("$"));
+                    case "$match" ->
+                        contains(
+                                argument,
+                                field -> field.type() == BsonType.STRING
+                                        || field.type() == BsonType.SYMBOL
+                                        || field.nameEquals("$expr"));
+                    default -> true;
+                };
+    }
+
+    private static boolean contains(RawCursor value, Predicate<RawCursor> condition) {
+        if (value.isDocument() || value.isArray()) {
+            for (RawCursor field = value.document().cursor(); field.next(); ) {
+                if (condition.test(field) || contains(field, condition)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,75 @@
+package io.ostraka.security.access;
+
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Permit;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.security.privilege.Privileges;
+import io.ostraka.security.privilege.Resource;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Records the privileges that authorized a request, and the part of a listing that its user may see. Thread-safe. */
+@NullMarked
+public final class RequestPermit implements Permit {
+    private static final String BUCKETS_PREFIX = "system.buckets.";
+
+    private final Set<Privileges.Grant> required = new HashSet<>(2);
+    private final Set<Resource> reachable = new HashSet<>(2);
+    private volatile Optional<UnaryOperator<Stream<RawDocument>>> restriction = Optional.empty();
+
+    /** Returns the permit of a command whose declared action on its collection is already approved. */
+    public static RequestPermit ofCollection(Command<?> command, Fields fields) {
+        RequestPermit permit = new RequestPermit();
+        permit.add(command.needs().action(), DataRules.collection(fields));
+        return permit;
+    }
+
+    synchronized void add(String action, Resource resource) {
+        required.add(new Privileges.Grant(action, resource));
+        reachable.add(resource);
+    }
+
+    synchronized List<Privileges.Grant> required() {
+        return List.copyOf(required);
+    }
+
+    void restrictRows(UnaryOperator<Stream<RawDocument>> visible) {
+        restriction = Optional.of(visible);
+    }
+
+    @Override
+    public synchronized void check(Namespace namespace) {
+        Resource target = Resource.ofCollection(namespace.database(), namespace.collection());
+        // A time series stores its own buckets, and a cluster action, such as a statistic, spans all collections.
+        if (!reachable.contains(target)
+                && !reachable.contains(
+                        Resource.ofCollection(namespace.database(), BUCKETS_PREFIX + namespace.collection()))
+                && !reachable.contains(Resource.CLUSTER)
+                && reachable.stream().noneMatch(resource -> resource.covers(target))) {
+            throw ErrorCode.UNAUTHORIZED.because("not authorized to access %s with this command", namespace);
+        }
+    }
+
+    @Override
+    public synchronized void extendTo(Namespace namespace) {
+        reachable.add(Resource.ofCollection(namespace.database(), namespace.collection()));
+    }
+
+    @Override
+    public boolean hidesRows() {
+        return restriction.isPresent();
+    }
+
+    @Override
+    public List<RawDocument> visible(List<RawDocument> rows) {
+        return restriction.map(visible -> visible.apply(rows.stream()).toList()).orElse(rows);
+    }
+}

@@ -1,0 +1,45 @@
+package io.ostraka.wire.auth;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.bson.BsonBinary;
+import org.jspecify.annotations.NullMarked;
+
+/** Derives secrets from the keys of a key file, and caches them by salt. Thread-safe. */
+@NullMarked
+final class SaltedKeys {
+    /** The salt for peers of releases that exchange none. */
+    private static final BsonBinary FIXED_SALT = new BsonBinary("ostraka cluster key".getBytes(StandardCharsets.UTF_8));
+
+    private static final int MAX_SALTS = 1_000;
+    private static final int MIN_STRONG_LENGTH = 22; // 128 bits in base64.
+
+    private final List<String> keys;
+    private final Map<BsonBinary, List<SharedSecret>> derived = new ConcurrentHashMap<>();
+
+    SaltedKeys(List<String> keys) {
+        this.keys = List.copyOf(keys);
+    }
+
+    boolean isEmpty() {
+        return keys.isEmpty();
+    }
+
+    boolean hasShortKey() {
+        return keys.stream().anyMatch(key -> key.length() < MIN_STRONG_LENGTH);
+    }
+
+    List<SharedSecret> derive(Optional<BsonBinary> salt) {
+        if (derived.size() > MAX_SALTS) {
+            derived.clear();
+        }
+        return derived.computeIfAbsent(
+                salt.orElse(FIXED_SALT),
+                bytes -> keys.stream()
+                        .map(key -> SharedSecret.derive(key, bytes.getData()))
+                        .toList());
+    }
+}
