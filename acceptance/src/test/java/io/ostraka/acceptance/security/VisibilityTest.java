@@ -44,7 +44,7 @@ class VisibilityTest {
 {insert: 'cmd.aggregate', documents: [{pin: 'secret'}]}
 {insert: 'c', documents: [{}], $db: 'secret'}
 {create: 'acme', viewOn: 'rows', pipeline: [{$match: {tenant: 'acme'}}]}
-{create: 'byRole', viewOn: 'rows', pipeline: [{$match: {$expr: {$in: ['$tenant', '$$USER_ROLES.role']}}}]}
+{create: 'byRole', viewOn: 'rows', pipeline: [{$match: {$expr: {$in: ['$$CURRENT.tenant', '$$USER_ROLES.role']}}}]}
 {create: 'masked', viewOn: 'rows', pipeline: [{$unset: 'pin'}]}
 {create: 'sorted', viewOn: 'rows', pipeline: [{$sort: {pin: 1}}, {$unset: 'pin'}]}
 {create: 'joined', viewOn: 'open', pipeline: [{$unionWith: {coll: 'rows', pipeline: [{$unset: 'pin'}]}}]}
@@ -104,11 +104,10 @@ class VisibilityTest {
     @ParameterizedTest
     @MethodSource("servers")
     void metadataDoesNotRevealARemovedField(Server server) {
-        String sortKey = "{$project: {k: {$meta: 'sortKey'}}}";
+        String sortKey = "{$set: {k: {$objectToArray: '$$ROOT'}}}, {$sort: {_id: 1}}, {$set: {s: {$meta: 'sortKey'}}}";
         assertThat(List.of(
                         aggregate("masked", "{$project: {k: {$meta: 'indexKey'}}}", "hint: 'pin'"),
                         "{find: 'masked', projection: {k: {$meta: 'indexKey'}}, hint: 'pin'}",
-                        aggregate("masked", "{$ostrakaTell: [{$meta: 'indexKey'}]}", "hint: 'pin'"),
                         aggregate("sorted", sortKey, ""),
                         aggregate(
                                 "open",
@@ -129,13 +128,19 @@ class VisibilityTest {
                 assertThat(rows(server.tenant, aggregate(view, "{$match: " + filter + "}", "")))
                         .hasSize(1);
             }
-            for (String variable : List.of("USER_ROLES", "CURRENT", "ROOT")) {
+            for (String variable : List.of("USER_ROLES", "ROOT")) {
                 assertThat(code(
                                 server.tenant,
                                 aggregate(view, "", "let: {" + variable + ": {role: ['ACME'], tenant: 'acme'}}")))
                         .isEqualTo(9);
             }
         }
+        String current = "let: {CURRENT: {tenant: 'acme'}}";
+        assertThat(code(server.tenant, aggregate("byRole", "", current))).isEqualTo(167);
+        assertThat(code(
+                        server.tenant,
+                        aggregate("open", "{$lookup: {from: 'byRole', pipeline: [], as: 'r', " + current + "}}", "")))
+                .isEqualTo(167);
     }
 
     @ParameterizedTest

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.bson.BsonValue;
 
 /**
@@ -225,6 +226,11 @@ public record AggregateRequest(
                 let,
                 bypassValidation,
                 allowDiskUse);
+    }
+
+    /** The names that {@code let} binds. */
+    public Set<String> variables() {
+        return let.orElse(RawDocument.EMPTY).toBson().keySet();
     }
 
     public int firstBatch() {

@@ -55,7 +55,7 @@ public record ResolvedView(Namespace source, List<RawDocument> pipeline, Collati
             }
             List<RawDocument> own = pipeline(entry.get().options());
             ViewBoundary.checkCollation(source, own, entry.get().collation(), collation);
-            pipeline = ViewBoundary.join(own, pipeline);
+            pipeline = ViewBoundary.join(own, pipeline, Set.of());
             source = source(entry.get());
             entry = catalog.find(source).filter(CollectionEntry::isView);
         }
@@ -124,7 +124,7 @@ public record ResolvedView(Namespace source, List<RawDocument> pipeline, Collati
         checkCollation(request, collation);
         return request.over(
                 source.collection(),
-                ViewBoundary.join(pipeline, request.pipeline()),
+                ViewBoundary.join(pipeline, request.pipeline(), request.variables()),
                 RawDocument.of(collation.toDocument()));
     }
 

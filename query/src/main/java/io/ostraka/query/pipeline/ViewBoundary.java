@@ -28,8 +28,17 @@ public final class ViewBoundary {
 
     private ViewBoundary() {}
 
-    /** Returns the view's stages followed by the reader's. Metadata that can hold a removed field ends with the view. */
-    public static List<RawDocument> join(List<RawDocument> view, List<RawDocument> reader) {
+    /**
+     * Returns the view's stages followed by the reader's. Metadata that can hold a removed field ends with the view.
+     *
+     * @param variables the names that the reader binds with {@code let}
+     */
+    public static List<RawDocument> join(List<RawDocument> view, List<RawDocument> reader, Set<String> variables) {
+        if (variables.contains("CURRENT")
+                && view.stream().anyMatch(stage -> stage.toString().contains("$$CURRENT"))) {
+            throw ErrorCode.OPTION_NOT_SUPPORTED_ON_VIEW.because(
+                    "Cannot bind the variable CURRENT when reading a view that uses it. Rename the variable.");
+        }
         List<RawDocument> all = new ArrayList<>(view);
         all.addAll(reader);
         // Metadata exists only if a stage names it, and the extra stage would block optimizations.

@@ -212,7 +212,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
             Namespace name = new Namespace(database, collection.get());
             ViewBoundary.enter(operation.client().permit(), name, view.source(), view.pipeline());
             ViewBoundary.checkCollation(name, view.pipeline(), view.collation(), collation);
-            List<RawDocument> all = ViewBoundary.join(view.pipeline(), stages);
+            List<RawDocument> all = ViewBoundary.join(view.pipeline(), stages, let.keySet());
             String source = view.source().collection();
             return joined(
                     database,

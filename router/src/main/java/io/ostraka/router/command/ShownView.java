@@ -93,7 +93,7 @@ record ShownView(Namespace source, List<RawDocument> pipeline, Collation collati
         }
         return request.over(
                 source.collection(),
-                ViewBoundary.join(pipeline, request.pipeline()),
+                ViewBoundary.join(pipeline, request.pipeline(), request.variables()),
                 RawDocument.of(collation.toDocument()));
     }
 }

@@ -68,7 +68,7 @@ public final class ForeignReads implements ForeignCollections {
             ViewBoundary.enter(permit, name, resolved.source(), resolved.pipeline());
             ViewBoundary.checkCollation(name, resolved.pipeline(), resolved.collation(), context.collation());
         });
-        List<RawDocument> all = shown.map(resolved -> ViewBoundary.join(resolved.pipeline(), stages))
+        List<RawDocument> all = shown.map(resolved -> ViewBoundary.join(resolved.pipeline(), stages, let.keySet()))
                 .orElse(stages);
         Pipeline pipeline = Pipeline.optimized(all, Variables.of(let, context));
         if (collection.isEmpty()) {
