@@ -184,6 +184,6 @@ class CommonCommandsTest {
         assertThat(run("{startSession: 1, $db: 'admin'}").getDocument("id").isBinary("id"))
                 .isTrue();
         assertThat(code("{endSessions: 5, $db: 'admin'}")).isEqualTo(14);
-        assertThat(code("{ping: 1, lsid: {id: 5}, $db: 'admin'}")).isEqualTo(40414);
+        assertThat(code("{ping: 1, lsid: {id: 5}, $db: 'admin'}")).isEqualTo(14);
     }
 }

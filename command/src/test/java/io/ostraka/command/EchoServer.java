@@ -212,6 +212,11 @@ final class EchoServer implements AutoCloseable {
     }
 
     private final class Counting implements OpenCursor {
+        @Override
+        public long bufferedBytes() {
+            return 0;
+        }
+
         private final int to;
         private int next;
 

@@ -107,7 +107,7 @@ final class HttpLogins {
             if (credentials.length == 2 && !credentials[1].isEmpty()) {
                 String[] name = credentials[0].split("/", 2);
                 PasswordLogin.logIn(
-                        connection,
+                        connection::run,
                         name.length == 2 ? new QualifiedName(name[1], name[0]) : new QualifiedName(name[0], "admin"),
                         credentials[1],
                         hashing::run);

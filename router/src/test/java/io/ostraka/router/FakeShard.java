@@ -296,6 +296,11 @@ final class FakeShard {
     }
 
     private record ListCursor(List<RawDocument> rows, AtomicInteger next) implements OpenCursor {
+        @Override
+        public long bufferedBytes() {
+            return 0;
+        }
+
         ListCursor(List<RawDocument> rows) {
             this(rows, new AtomicInteger());
         }

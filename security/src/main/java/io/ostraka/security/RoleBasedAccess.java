@@ -142,6 +142,11 @@ public final class RoleBasedAccess implements AccessControl {
     }
 
     @Override
+    public boolean requiresLogin() {
+        return enforced;
+    }
+
+    @Override
     public void recordEffects(Operation operation, int result) {
         Client client = operation.client();
         List<Effect> effects = operation.writes().effects().all();

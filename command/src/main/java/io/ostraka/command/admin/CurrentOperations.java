@@ -65,13 +65,14 @@ public final class CurrentOperations {
 
     private RawDocument active(Operation operation) {
         long micros = Math.max(0, (clock.nanos() - operation.startedNanos()) / 1000);
+        String namespace = namespace(operation);
         RawBuilder row = begin(operation.client())
                 .put("active", true)
                 .put("opid", (int) operation.id())
                 .put("secs_running", micros / 1_000_000)
                 .put("microsecs_running", micros)
                 .put("op", kind(operation.command()))
-                .put("ns", namespace(operation));
+                .put("ns", namespace.substring(0, Math.min(namespace.length(), SHOWN_BYTES)));
         operation.options().lsid().ifPresent(lsid -> row.put("lsid", lsid));
         if (operation.request().size() <= SHOWN_BYTES) {
             row.put("command", operation.request());

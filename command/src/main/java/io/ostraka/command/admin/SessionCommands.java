@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.SessionIds;
 import io.ostraka.command.session.SessionTerminator;
 import io.ostraka.command.spec.SessionSpecs;
 import io.ostraka.core.bson.RawCursor;
@@ -13,6 +14,7 @@ import io.ostraka.core.operation.User;
 import io.ostraka.core.time.Ids;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -51,8 +53,9 @@ final class SessionCommands {
         return List.of(
                 SessionSpecs.START_SESSION.handle(
                         (_, operation) -> start(operation.client().user())),
-                SessionSpecs.REFRESH_SESSIONS.handle((fields, _) -> each(fields, ends.sessions()::used)),
-                SessionSpecs.END_SESSIONS.handle((fields, _) -> each(fields, ends::end)),
+                SessionSpecs.REFRESH_SESSIONS.handle(
+                        (fields, operation) -> each(fields, operation, ends.sessions()::used)),
+                SessionSpecs.END_SESSIONS.handle((fields, operation) -> each(fields, operation, ends::end)),
                 SessionSpecs.KILL_SESSIONS.handle(this::kill),
                 SessionSpecs.KILL_ALL_SESSIONS.handle(this::killAll),
                 SessionSpecs.KILL_ALL_SESSIONS_BY_PATTERN.handle(this::killByPattern));
@@ -65,15 +68,18 @@ final class SessionCommands {
                 ends.sessions().timeout().toMinutes()));
     }
 
-    private static BsonDocument each(Fields fields, Consumer<RawDocument> act) {
+    private static BsonDocument each(Fields fields, Operation operation, Consumer<RawDocument> act) {
         List<RawDocument> all = new ArrayList<>();
         for (BsonValue session : list(fields, "session ids")) {
             if (!session.isDocument() || !session.asDocument().isBinary("id")) {
                 throw TYPE_MISMATCH.because("A session ID must have the form {id: UUID}");
             }
-            all.add(RawDocument.of(session.asDocument()));
+            all.add(SessionIds.parse(RawDocument.of(session.asDocument())));
         }
-        all.forEach(act);
+        for (RawDocument lsid : new LinkedHashSet<>(all)) {
+            operation.checkAlive();
+            act.accept(lsid);
+        }
         return new BsonDocument();
     }
 
@@ -85,7 +91,7 @@ final class SessionCommands {
     }
 
     private BsonDocument kill(Fields fields, Operation operation) {
-        BsonDocument reply = each(fields, lsid -> ends.kill(lsid, operation));
+        BsonDocument reply = each(fields, operation, lsid -> ends.kill(lsid, operation));
         killedHere.accept(operation);
         return reply;
     }

@@ -9,7 +9,7 @@ import static io.ostraka.core.error.ErrorCode.UNAUTHORIZED;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.MemoryBudget;
-import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
@@ -25,7 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
- * The open cursors of a process, limited in number and idle time. A cursor serves one request at a time. Thread-safe.
+ * The open cursors of a process, limited in number, memory and idle time. A cursor serves one request at a time. Thread-safe.
  */
 public final class CursorRegistry implements AutoCloseable, ServerResources {
     /** The maximum number of open cursors, and their idle timeout. */
@@ -36,6 +36,10 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
     /** A cursor's description for {@code currentOp} and {@code serverStatus}. */
     public record Shown(long id, String namespace, Optional<RawDocument> lsid, RawDocument opened, boolean pinned) {}
 
+    /** The registry entry, operation, snapshot and iterators of any cursor. */
+    private static final long BASE_BYTES = 4 << 10;
+
+    private final CursorMemory charges;
     private final Limits limits;
     private final Clock clock;
     private final Ids ids;
@@ -45,6 +49,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
 
     public CursorRegistry(Limits limits, Clock clock, Ids ids) {
         this.limits = limits;
+        charges = new CursorMemory(MemoryBudget.HEAP, limits.maxOpen());
         idle = limits.idle();
         this.clock = clock;
         this.ids = ids;
@@ -69,7 +74,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
             if (ended || single) {
                 return batch.finish(0);
             }
-            long id = add(new Entry(cursor, namespace, operation, noTimeout));
+            long id = add(new Entry(cursor, namespace, operation, noTimeout), operation);
             keep = true;
             return batch.finish(id);
         } finally {
@@ -79,12 +84,12 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
         }
     }
 
-    private long add(Entry entry) {
+    private long add(Entry entry, Operation operation) {
         if (closed || open.size() >= limits.maxOpen()) {
             throw RESOURCE_EXHAUSTED.because(
                     "Cannot open a cursor: the limit of %d is reached. Close unused cursors.", open.size());
         }
-        entry.reserveBuffers();
+        entry.reserveBuffers(operation);
         while (true) {
             long id = ids.random() & Long.MAX_VALUE;
             if (id != 0 && open.putIfAbsent(id, entry) == null) {
@@ -112,7 +117,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
             BatchReply batch = BatchReply.next(namespace, maxDocuments).chargedTo(operation, false);
             boolean exhausted = entry.cursor.fill(batch, operation);
             if (!exhausted) {
-                entry.reserveBuffers();
+                entry.reserveBuffers(operation);
             }
             ended = exhausted;
             return batch.finish(ended ? 0 : id);
@@ -197,7 +202,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
         killIf(entry -> true);
     }
 
-    private static final class Entry {
+    private final class Entry {
         private final OpenCursor cursor;
         private final String namespace;
         private final Optional<RawDocument> lsid;
@@ -208,10 +213,13 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
         private volatile long usedAt;
         private volatile Operation user;
         private boolean ended;
-        private final MemoryBudget.Reservation memory = MemoryBudget.HEAP.open(MemoryBudget.Use.RETAINED);
+        private final CursorMemory.Charge memory;
+        private long queryBytes;
+        private long expandedBytes;
 
         Entry(OpenCursor cursor, String namespace, Operation opener, boolean noTimeout) {
             owner = opener.client();
+            memory = charges.new Charge(owner.user());
             this.cursor = cursor;
             this.namespace = namespace;
             this.lsid = opener.options().lsid();
@@ -220,13 +228,17 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
             this.noTimeout = noTimeout;
         }
 
-        /** Charges what the cursor holds between requests. Idle cursors may stay for minutes, so this does not wait. */
-        void reserveBuffers() {
-            long bytes = Math.max(0, opened.size() + cursor.bufferedBytes() - RequestMemory.EXEMPT_BYTES);
-            memory.shrinkTo(bytes);
-            if (!memory.growTo(bytes, Clock.SYSTEM, 0, () -> {})) {
-                throw RequestMemory.exhausted("keep a cursor", bytes);
+        /** Charges what the cursor holds between requests, including its first and its latest request. */
+        void reserveBuffers(Operation latest) {
+            QueryMemory query = latest.memory().query();
+            long requestBytes = latest.request().array().length + query.retainedRequestBytes();
+            queryBytes += query.operatorBytes();
+            expandedBytes = Math.max(expandedBytes, query.expandedBytes());
+            long fixedBytes = BASE_BYTES + Math.max(0, queryBytes) + expandedBytes + requestBytes;
+            if (user == null) {
+                queryBytes += requestBytes;
             }
+            memory.resize(fixedBytes + cursor.bufferedBytes());
         }
 
         void close() {

@@ -13,9 +13,7 @@ public interface OpenCursor extends AutoCloseable {
     boolean fill(BatchReply batch, Operation operation);
 
     /** Returns the bytes of documents buffered for the next batch. */
-    default long bufferedBytes() {
-        return 0;
-    }
+    long bufferedBytes();
 
     /** Releases all resources. Called once. */
     @Override

@@ -24,6 +24,15 @@ public interface AccessControl {
     /** Receives a finished operation that has effects, with its error code or 0. */
     default void recordEffects(Operation operation, int result) {}
 
+    default boolean requiresLogin() {
+        return false;
+    }
+
+    /** Whether the client must log in and has not. The server retains nothing of its requests. */
+    default boolean awaitsLogin(Client client) {
+        return requiresLogin() && !client.ofCluster() && !client.connection().isAuthenticated();
+    }
+
     /** The commands for logins, users and roles. */
     default List<Command<?>> commands() {
         return List.of();

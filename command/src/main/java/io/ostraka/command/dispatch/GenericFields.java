@@ -94,7 +94,7 @@ record GenericFields(
         private void take(RawCursor field) {
             switch (field.name()) {
                 case "$db" -> database = checkedDatabase(field);
-                case "lsid" -> lsid = checkedSession(document(field));
+                case "lsid" -> lsid = SessionIds.parse(document(field));
                 case "txnNumber" -> txnNumber = OptionalLong.of(number(field));
                 case "stmtId" -> stmtIds = List.of((int) number(field));
                 case "stmtIds" -> stmtIds = numbers(field);
@@ -182,15 +182,6 @@ record GenericFields(
                 throw BAD_VALUE.because("maxTimeMS value %d is out of range, it must be from 0 to 2147483647", millis);
             }
             return millis;
-        }
-
-        private static RawDocument checkedSession(RawDocument lsid) {
-            RawCursor id = lsid.find("id");
-            if (id == null || id.type() != BsonType.BINARY) {
-                throw IDL_FAILED_TO_PARSE.because(
-                        "BSON field 'OperationSessionInfo.lsid.id' is missing or is not a UUID");
-            }
-            return lsid.compact();
         }
 
         private static BsonTimestamp checkedClusterTime(RawDocument gossip) {

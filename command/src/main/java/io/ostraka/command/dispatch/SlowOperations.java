@@ -1,6 +1,9 @@
 package io.ostraka.command.dispatch;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.ParsedSize;
 import io.ostraka.core.operation.Operation;
 import java.util.Map;
 import java.util.Optional;
@@ -74,13 +77,30 @@ public final class SlowOperations {
         return profiled.getOrDefault(database, database.equals("local") ? ProfileSettings.OFF : standard);
     }
 
-    public void profile(String database, ProfileSettings settings) {
+    public synchronized void profile(String database, ProfileSettings settings) {
         if (settings.equals(standard)) {
             profiled.remove(database);
         } else {
+            long others = profiled.entrySet().stream()
+                    .filter(entry -> !entry.getKey().equals(database))
+                    .mapToLong(entry -> heapBytes(entry.getValue()))
+                    .sum();
+            if (others + heapBytes(settings) > MemoryBudget.HEAP.cacheBytes()) {
+                throw ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
+                        "The profiler settings of all databases would use more than %d bytes. Remove or shorten some filters.",
+                        MemoryBudget.HEAP.cacheBytes());
+            }
             profiled.put(database, settings);
         }
         store.ifPresent(place -> place.profiling(database, settings.level() > 0));
+    }
+
+    private static long heapBytes(ProfileSettings settings) {
+        return 1_024
+                + settings.filter()
+                        .map(filter ->
+                                ParsedSize.of(filter.source()) + filter.source().array().length)
+                        .orElse(0L);
     }
 
     void note(ProfileEntry ended) {

@@ -1,5 +1,7 @@
 package io.ostraka.command.dispatch;
 
+import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.placement.Namespace;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Set;
@@ -13,7 +15,7 @@ import org.bson.BsonString;
 /** How much time commands took on each collection, as {@code top} shows. Thread-safe. */
 public final class Usage {
     /** Limits memory use; further collections are not tracked. */
-    private static final int NAMESPACES = 10_000;
+    private static final long NAMESPACES = Math.min(10_000, MemoryBudget.HEAP.cacheBytes() / 4_096);
 
     /** Drivers keep these waiting for ten seconds, which would dominate the totals. */
     private static final Set<String> AWAITING = Set.of("hello", "isMaster");
@@ -80,7 +82,7 @@ public final class Usage {
         }
         Row row = rows.get(namespace);
         if (row == null) {
-            if (rows.size() >= NAMESPACES) {
+            if (rows.size() >= NAMESPACES || namespace.length() > Namespace.MAX_BYTES) {
                 return;
             }
             row = rows.computeIfAbsent(namespace, _ -> new Row());

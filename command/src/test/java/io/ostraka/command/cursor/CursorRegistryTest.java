@@ -56,6 +56,11 @@ class CursorRegistryTest {
             private int batches;
 
             @Override
+            public long bufferedBytes() {
+                return 0;
+            }
+
+            @Override
             public boolean fill(BatchReply batch, Operation operation) {
                 if (batches++ > 0) {
                     operation.await(gate);

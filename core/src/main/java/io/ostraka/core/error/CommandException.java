@@ -15,6 +15,8 @@ import org.bson.BsonString;
 public final class CommandException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    private static final int MAX_MESSAGE_LENGTH = 8_192;
+
     private final ErrorCode code;
     private final int number;
     private final transient BsonDocument extra;
@@ -30,11 +32,19 @@ public final class CommandException extends RuntimeException {
 
     private CommandException(
             ErrorCode code, int number, String reason, BsonDocument extra, List<String> labels, Throwable cause) {
-        super(reason, cause);
+        super(shorten(reason), cause);
         this.code = code;
         this.number = number;
         this.extra = extra;
         this.labels = List.copyOf(labels);
+    }
+
+    /** Messages quote input, and are kept in logs, profiles and batch results. */
+    private static String shorten(String reason) {
+        return reason == null || reason.length() <= MAX_MESSAGE_LENGTH
+                ? reason
+                : reason.substring(0, MAX_MESSAGE_LENGTH / 2 - 3) + "..."
+                        + reason.substring(reason.length() - MAX_MESSAGE_LENGTH / 2);
     }
 
     public ErrorCode code() {

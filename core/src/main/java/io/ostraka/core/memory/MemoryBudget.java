@@ -22,6 +22,7 @@ public final class MemoryBudget {
     public static final MemoryBudget HEAP =
             new MemoryBudget(Runtime.getRuntime().maxMemory() / 2);
 
+    private static final long SMALL_BYTES = 256 << 10;
     private static final long INTERRUPT_CHECK_NANOS = 50_000_000;
 
     /** The purpose of a reservation, with its maximum percentage of the budget. */
@@ -30,6 +31,12 @@ public final class MemoryBudget {
         CLIENT_REQUESTS("clientRequests", 25),
         /** Requests from routers and other members. */
         CLUSTER_REQUESTS("clusterRequests", 25),
+        /** Requests of connections that have not logged in. */
+        UNAUTHENTICATED("unauthenticatedRequests", 10),
+        /** The filters, pipelines and plans built from client requests. */
+        PARSED("parsedRequests", 60),
+        /** The filters, pipelines and plans built from the requests of routers. */
+        PARSED_CLUSTER("parsedClusterRequests", 60),
         /** Large documents read from storage, including the replies and proposals built from them. */
         DOCUMENTS("documents", 50),
         /** Cursor batches being built, and replies received from other processes. */
@@ -74,6 +81,11 @@ public final class MemoryBudget {
         return capacity;
     }
 
+    /** The size of each cache that requests can fill. Caches evict instead of reserving, and lie outside the budget. */
+    public long cacheBytes() {
+        return capacity / 16;
+    }
+
     public long limit(Use use) {
         return capacity * use.percent / 100;
     }
@@ -115,6 +127,24 @@ public final class MemoryBudget {
             }
             synchronized (MemoryBudget.this) {
                 boolean granted = share(use).waiters.isEmpty() && fits(size);
+                if (granted) {
+                    resize(Math.max(size, bytes));
+                }
+                return granted;
+            }
+        }
+
+        /**
+         * Grows to {@code size} bytes without waiting. A small reservation needs room only in its own share, so that a burst
+         * of large requests does not fail it.
+         */
+        public boolean tryGrowWithinShare(long size) {
+            synchronized (MemoryBudget.this) {
+                long others = share(use).bytes - bytes;
+                boolean granted = size <= bytes
+                        || others == 0
+                        || fits(size)
+                        || (size <= SMALL_BYTES && others + size <= limit(use));
                 if (granted) {
                     resize(Math.max(size, bytes));
                 }

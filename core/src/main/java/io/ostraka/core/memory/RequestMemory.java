@@ -26,6 +26,7 @@ public final class RequestMemory implements AutoCloseable {
 
     private final MemoryBudget.Reservation documents;
     private final MemoryBudget.Reservation replies;
+    private final QueryMemory query;
     private final MemoryBudget budget;
     private final Clock clock;
     private volatile Runnable interruption = () -> {};
@@ -34,6 +35,7 @@ public final class RequestMemory implements AutoCloseable {
     public RequestMemory(MemoryBudget budget, Clock clock) {
         documents = budget.open(MemoryBudget.Use.DOCUMENTS);
         replies = budget.open(MemoryBudget.Use.REPLIES);
+        query = new QueryMemory(budget);
         this.budget = budget;
         this.clock = clock;
     }
@@ -46,6 +48,10 @@ public final class RequestMemory implements AutoCloseable {
 
     public static RequestMemory current() {
         return CURRENT.orElse(UNCHARGED);
+    }
+
+    public QueryMemory query() {
+        return query;
     }
 
     /** Runs a request with this instance as {@link #current}. */
@@ -118,5 +124,6 @@ public final class RequestMemory implements AutoCloseable {
         closed = true;
         documents.close();
         replies.close();
+        query.close();
     }
 }

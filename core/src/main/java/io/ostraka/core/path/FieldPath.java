@@ -2,6 +2,8 @@ package io.ostraka.core.path;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.QueryMemory;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,6 +11,9 @@ import java.util.List;
  * A path with dots, split: {@code "a.b.0"}. Parts may be empty here; who must refuse that does so with their own error.
  */
 public final class FieldPath implements Comparable<FieldPath> {
+    /** More than the depth of any document. */
+    private static final int MAX_PARTS = 255;
+
     private final String text;
     private final String[] parts;
     private final int[] indexes;
@@ -26,6 +31,10 @@ public final class FieldPath implements Comparable<FieldPath> {
         List<String> parts = new ArrayList<>();
         int from = 0;
         for (int dot = text.indexOf('.'); dot >= 0; dot = text.indexOf('.', from)) {
+            // Definitions that an earlier release stored must still load.
+            if (parts.size() == MAX_PARTS - 1 && QueryMemory.current().isCharged()) {
+                throw ErrorCode.OVERFLOW.because("A field path can have at most %d parts", MAX_PARTS);
+            }
             parts.add(text.substring(from, dot));
             from = dot + 1;
         }

@@ -58,4 +58,15 @@ final class ProfileCollection implements ShownCollection {
     public synchronized Totals totals(View view) {
         return new Totals(new DocumentSum(entries.size(), bytes, 0), DocumentSum.NONE);
     }
+
+    synchronized long bytes() {
+        return bytes;
+    }
+
+    /** Discards the older half of the entries. */
+    synchronized void halve() {
+        for (long target = bytes / 2; bytes > target; first++) {
+            bytes -= entries.remove().size();
+        }
+    }
 }

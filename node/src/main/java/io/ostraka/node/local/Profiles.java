@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 
 import io.ostraka.command.dispatch.ProfileStore;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.Change;
@@ -13,6 +14,7 @@ import io.ostraka.node.view.Views;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonDocument;
 
 /**
@@ -28,6 +30,13 @@ public final class Profiles implements ProfileStore {
     /** What one may be made to hold: it is memory. */
     private static final long BYTES_MAX = 64 << 20;
 
+    /** The limit for the entries of all databases together. */
+    private static final long TOTAL_BYTES_MAX = 4 * MemoryBudget.HEAP.cacheBytes();
+
+    /** A command can name any database, so only this many get a profile implicitly. */
+    private static final int DATABASES_MAX = 10_000;
+
+    private final AtomicLong addedBytes = new AtomicLong();
     private final Views views;
     private final Set<String> on = ConcurrentHashMap.newKeySet();
     private final Map<String, ProfileCollection> profiles = new ConcurrentHashMap<>();
@@ -62,13 +71,19 @@ public final class Profiles implements ProfileStore {
     @Override
     public void add(String database, RawDocument entry) {
         ProfileCollection profile = profiles.get(database);
-        if (profile == null) {
+        if (profile == null && profiles.size() < DATABASES_MAX) {
             // Profiled from the start of the process on, like all databases.
             profiling(database, true);
             profile = profiles.get(database);
         }
         if (profile != null) {
             profile.add(entry);
+        }
+        if (addedBytes.addAndGet(entry.size()) > BYTES) {
+            addedBytes.set(0);
+            if (profiles.values().stream().mapToLong(ProfileCollection::bytes).sum() > TOTAL_BYTES_MAX) {
+                profiles.values().forEach(ProfileCollection::halve);
+            }
         }
     }
 

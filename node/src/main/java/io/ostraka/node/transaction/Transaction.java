@@ -9,7 +9,6 @@ import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.change.Change;
@@ -270,9 +269,7 @@ public final class Transaction {
 
     /** Changes are held twice: for the commit, and in the overlay. */
     private synchronized void reserve(long bytes) {
-        if (status.state == State.IN_PROGRESS
-                && bytes > RequestMemory.EXEMPT_BYTES
-                && !memory.growTo(2 * bytes, Clock.SYSTEM, 0, () -> {})) {
+        if (status.state == State.IN_PROGRESS && !memory.tryGrowWithinShare(2 * bytes)) {
             throw RequestMemory.exhausted("hold a transaction", bytes).labelled("TransientTransactionError");
         }
     }

@@ -236,4 +236,9 @@ public final class ChangeStream implements OpenCursor {
     public void close() {
         pending.clear();
     }
+
+    @Override
+    public long bufferedBytes() {
+        return pendingBytes;
+    }
 }

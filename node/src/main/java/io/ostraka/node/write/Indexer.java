@@ -9,14 +9,12 @@ import io.ostraka.query.run.RunContext;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** Makes the keys of documents, with indexes compiled once. Safe for many threads. */
 public final class Indexer {
     private final RunContext context;
-    private final Map<Integer, IndexKeys> compiled = new ConcurrentHashMap<>();
+    private final CompiledDefinitions<IndexKeys> compiled = new CompiledDefinitions<>();
 
     /** @param context for partial indexes, whose filters read no clock */
     public Indexer(RunContext context) {
@@ -48,6 +46,10 @@ public final class Indexer {
 
     /** An index compiled. An ident's keys never change, so they are kept by it. */
     public IndexKeys compiled(IndexEntry index) {
-        return compiled.computeIfAbsent(index.ident(), _ -> IndexKeys.of(index.definition(), context));
+        IndexKeys known = compiled.get(index.ident());
+        return known != null
+                ? known
+                : compiled.put(
+                        index.ident(), index.definition().toDocument(), IndexKeys.of(index.definition(), context));
     }
 }

@@ -16,9 +16,7 @@ import io.ostraka.query.filter.FilterFailure;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.run.RunContext;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
@@ -45,7 +43,7 @@ public final class Validators {
 
     private final boolean asked;
     private final Supplier<RunContext> contexts;
-    private final Map<Integer, Compiled> compiled = new ConcurrentHashMap<>();
+    private final CompiledDefinitions<Compiled> compiled = new CompiledDefinitions<>();
 
     private Validators(boolean asked, Supplier<RunContext> contexts) {
         this.asked = asked;
@@ -131,8 +129,7 @@ public final class Validators {
                 ? Optional.empty()
                 : Optional.of(FilterCompiler.compile(filter, contexts.get().with(collection.collation())));
         Compiled fresh = new Compiled(collection.options(), filter, collection.collation(), test);
-        compiled.put(collection.ident(), fresh);
-        return fresh;
+        return compiled.put(collection.ident(), RawDocument.of(collection.options()), fresh);
     }
 
     @SuppressWarnings("ReferenceEquality") // options never change: others are another object

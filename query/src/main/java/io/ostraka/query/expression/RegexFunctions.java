@@ -8,6 +8,7 @@ import static io.ostraka.core.error.ErrorCode.REGEX_OPTIONS_IN_BOTH;
 import static io.ostraka.core.error.ErrorCode.REGEX_OPTIONS_NOT_STRING;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.query.regex.Pattern;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.value.Values;
@@ -128,6 +129,9 @@ final class RegexFunctions {
         try {
             return Pattern.of(pattern, options);
         } catch (CommandException e) {
+            if (e.code() != ErrorCode.INVALID_REGEX) {
+                throw e;
+            }
             throw REGEX_FUNCTION_PATTERN_INVALID.because("%s: %s", name, e.getMessage());
         }
     }

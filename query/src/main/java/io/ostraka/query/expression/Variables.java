@@ -1,6 +1,8 @@
 package io.ostraka.query.expression;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
@@ -8,7 +10,9 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
@@ -34,7 +38,7 @@ public record Variables(Map<String, BsonValue> values) {
             checkName(name);
             Scope scope = new Scope(RawDocument.EMPTY, context);
             values.put(name, Evaluator.evaluate(ExpressionParser.parse(value), scope));
-            size.add(values.get(name));
+            QueryMemory.current().holdExpansion(size.add(values.get(name)).heapBytes());
         });
         return new Variables(values);
     }
@@ -54,6 +58,28 @@ public record Variables(Map<String, BsonValue> values) {
         Map<String, BsonValue> all = new HashMap<>(values);
         all.putAll(more);
         return new Variables(all);
+    }
+
+    /** Reserves memory for a query in which each use of a variable becomes its value, which plans may copy. */
+    public void reserveUses(BsonValue query) {
+        if (!values.isEmpty()) {
+            countUses(query, new ValueSize("let"));
+        }
+    }
+
+    private void countUses(BsonValue query, ValueSize size) {
+        if (query instanceof BsonDocument document) {
+            document.values().forEach(value -> countUses(value, size));
+        } else if (query instanceof BsonArray array) {
+            array.forEach(value -> countUses(value, size));
+        } else if (query instanceof BsonString text && text.getValue().startsWith("$$")) {
+            String[] parts = text.getValue().substring(2).split("\\.", 2);
+            BsonValue value = values.get(parts[0]);
+            if (value != null) {
+                size.add(parts.length == 1 ? value : Evaluator.field(value, FieldPath.of(parts[1]), 0));
+                QueryMemory.current().holdExpansion(size.heapBytes());
+            }
+        }
     }
 
     public Expression expression(BsonValue value) {

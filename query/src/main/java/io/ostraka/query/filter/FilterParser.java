@@ -76,6 +76,7 @@ public final class FilterParser {
 
     /** Reads a filter whose expressions may use variables. */
     public static Filter parse(BsonDocument filter, Variables variables) {
+        variables.reserveUses(filter);
         Filter read = parse(filter, FilterContext.top(variables));
         SpecialConditions.check(read);
         return read;

@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 
 /** An aggregation pipeline. Immutable and valid. Runs on any stream of documents, whole or in two halves. */
@@ -81,8 +82,10 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
                     "Pipeline length must be no longer than %d stages.", STAGES_MAX);
         }
         List<Stage> stages = new ArrayList<>();
-        for (RawDocument document : documents) {
-            stages.addAll(stage(document.toBson(), variables));
+        List<BsonDocument> decoded = documents.stream().map(RawDocument::toBson).toList();
+        variables.reserveUses(new BsonArray(decoded));
+        for (BsonDocument document : decoded) {
+            stages.addAll(stage(document, variables));
         }
         for (int i = 1; i < stages.size(); i++) {
             if (stages.get(i) instanceof Stage.Match match && TextFilters.isIn(match.filter())) {
@@ -204,6 +207,9 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
     /** Reads the stages of an update, given as a raw array. Only those that make one document of one are allowed. */
     public static List<Stage> parseUpdate(RawDocument array, Variables variables) {
         List<Stage> stages = new ArrayList<>();
+        if (!variables.values().isEmpty()) {
+            variables.reserveUses(array.toBson());
+        }
         RawCursor cursor = array.cursor();
         while (cursor.next()) {
             if (!cursor.isDocument()) {

@@ -2,11 +2,19 @@ package io.ostraka.query.plan;
 
 import static io.ostraka.core.error.ErrorCode.EXCEEDED_MEMORY_LIMIT;
 
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.ParsedSize;
+import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.query.filter.FilterPrinter;
+import io.ostraka.query.value.ValueSize;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -18,6 +26,8 @@ import org.bson.BsonString;
 public final class PlanCache {
     /** Plans kept in all; those used longest ago go first. */
     private static final int ENTRIES_MAX = 5_000;
+
+    private static final long BYTES_MAX = MemoryBudget.HEAP.cacheBytes();
 
     /** A plan that does so many times more for each row than it did in its trial is tried again. */
     private static final int WORSE = 10;
@@ -74,14 +84,11 @@ public final class PlanCache {
 
     private record Key(int collection, QueryShape shape) {}
 
-    private final Map<Key, Cached> entries = new LinkedHashMap<>(64, 0.75f, true) {
-        private static final long serialVersionUID = 1;
+    private final LinkedHashMap<Key, Cached> entries = new LinkedHashMap<>(64, 0.75f, true);
 
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Key, Cached> eldest) {
-            return size() > ENTRIES_MAX;
-        }
-    };
+    private final Map<Key, Long> entryBytes = new HashMap<>();
+    private final Map<Key, Long> filterBytes = new HashMap<>();
+    private long bytes;
 
     private final Map<Key, IndexFilter> filters = new LinkedHashMap<>();
 
@@ -91,23 +98,56 @@ public final class PlanCache {
                 .filter(entry -> entry.indexes.equals(indexes));
     }
 
-    public synchronized void put(Cached entry) {
-        entries.put(new Key(entry.collection, entry.shape), entry);
+    /** Caches a plan, unless its query is so large that it would evict many others. */
+    public void put(Cached entry) {
+        long size = heapBytes(entry.query) + ValueSize.decodedBytes(RawDocument.of(entry.plan), false);
+        Key key = new Key(entry.collection, entry.shape);
+        synchronized (this) {
+            remove(key);
+            if (size <= BYTES_MAX / 8) {
+                entries.put(key, entry);
+                entryBytes.put(key, size);
+                bytes += size;
+            }
+            while (entries.size() > ENTRIES_MAX || bytes > BYTES_MAX) {
+                remove(entries.firstEntry().getKey());
+            }
+        }
+    }
+
+    private static long heapBytes(FindQuery query) {
+        return ParsedSize.of(RawDocument.of(FilterPrinter.print(query.filter())))
+                + ParsedSize.of(query.sort().toDocument())
+                + query.projection()
+                        .map(projection -> ParsedSize.of(RawDocument.of(projection.source())))
+                        .orElse(0L)
+                + query.read().orElse(Set.of()).stream()
+                        .mapToLong(
+                                path -> 64L * path.length() + 3L * path.text().length())
+                        .sum()
+                + query.hint().map(hint -> hint.array().length).orElse(0)
+                + QueryMemory.current().expandedBytes();
+    }
+
+    private void remove(Key key) {
+        if (entries.remove(key) != null) {
+            bytes -= entryBytes.remove(key);
+        }
     }
 
     public synchronized void remove(int collection, QueryShape shape) {
-        entries.remove(new Key(collection, shape));
+        remove(new Key(collection, shape));
     }
 
     public synchronized void clear(int collection) {
-        entries.keySet().removeIf(key -> key.collection == collection);
+        of(collection).forEach(entry -> remove(collection, entry.shape));
     }
 
     /** Forgets the plans of all queries that a client would call by this shape. */
     public synchronized void clear(int collection, QueryShape plain) {
-        entries.values()
-                .removeIf(entry -> entry.collection == collection
-                        && QueryShape.plain(entry.query).equals(plain));
+        of(collection).stream()
+                .filter(entry -> QueryShape.plain(entry.query).equals(plain))
+                .forEach(entry -> remove(collection, entry.shape));
     }
 
     /** Lets the queries of a shape use these indexes alone, whatever they are hinted. At most as many as plans are kept. */
@@ -116,7 +156,15 @@ public final class PlanCache {
         if (filters.size() >= ENTRIES_MAX) {
             throw EXCEEDED_MEMORY_LIMIT.because("more than %d index filters are set; clear some", ENTRIES_MAX);
         }
-        filters.put(new Key(collection, QueryShape.plain(filter.query)), filter);
+        long size = heapBytes(filter.query)
+                + new ValueSize("planCacheSetFilter").add(filter.indexes).heapBytes();
+        filterBytes.keySet().retainAll(filters.keySet());
+        if (size + filterBytes.values().stream().mapToLong(Long::longValue).sum() > BYTES_MAX) {
+            throw EXCEEDED_MEMORY_LIMIT.because("Index filters would use more than %d bytes; clear some", BYTES_MAX);
+        }
+        Key key = new Key(collection, QueryShape.plain(filter.query));
+        filterBytes.put(key, size);
+        filters.put(key, filter);
     }
 
     /** Lets the queries of a shape use all indexes again, or of no shape those of all. */

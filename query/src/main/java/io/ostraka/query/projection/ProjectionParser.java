@@ -47,6 +47,7 @@ final class ProjectionParser {
     }
 
     static Projection find(BsonDocument document, Variables variables) {
+        variables.reserveUses(document);
         return read(document, true, variables);
     }
 

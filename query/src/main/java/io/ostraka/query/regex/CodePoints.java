@@ -26,4 +26,8 @@ final class CodePoints {
     boolean contains(int codePoint) {
         return codePoint < 0x80 ? (ascii[codePoint >> 6] >>> codePoint & 1) != 0 : set.contains(codePoint);
     }
+
+    long heapBytes() {
+        return 224 + 24L * set.getRangeCount();
+    }
 }

@@ -4,13 +4,17 @@ import io.ostraka.core.bson.Bytes;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.QueryMemory;
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A compiled PCRE pattern that runs on UTF-8 bytes in place. Immutable and thread-safe.
+ * A compiled PCRE pattern that runs on UTF-8 bytes in place. Thread-safe.
  *
  * <p>A search calls its {@code checkpoint} at short intervals, which may yield the thread or throw to end the search.
  * Backtracking is limited by a count, so results do not depend on load.
@@ -19,13 +23,41 @@ import org.jspecify.annotations.NullMarked;
 public final class Pattern {
     private static final int MAX_BYTES = 32_764;
 
-    private final Program program;
+    /** A larger program is compiled again if {@link LargePrograms} has dropped it. */
+    private static final int MAX_RETAINED_BYTES = 1_024;
+
+    private final String source;
+    private final String options;
+    private final boolean strict;
+    private final @Nullable Program small;
+    private volatile @Nullable WeakReference<Program> large;
 
     private Pattern(String pattern, String options, boolean strict) {
         if (pattern.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
             throw invalid("pattern is longer than " + MAX_BYTES + " bytes");
         }
-        program = PatternParser.parse(new PatternReader(pattern, options, strict));
+        source = pattern;
+        this.options = options;
+        this.strict = strict;
+        Program program = compile(QueryMemory.current()::checkInterrupted);
+        small = program.heapBytes() <= MAX_RETAINED_BYTES ? program : null;
+    }
+
+    private Program compile(Runnable checkpoint) {
+        try (RegexMemory memory = new RegexMemory(checkpoint)) {
+            Program program = PatternParser.parse(new PatternReader(source, options, strict, memory));
+            if (program.heapBytes() > MAX_RETAINED_BYTES) {
+                checkpoint.run();
+                LargePrograms.RECENT.add(program);
+                large = new WeakReference<>(program);
+            }
+            return program;
+        }
+    }
+
+    private Program program(Runnable checkpoint) {
+        Program program = small != null ? small : Objects.requireNonNull(large).get();
+        return program != null ? program : compile(checkpoint);
     }
 
     /**
@@ -52,6 +84,7 @@ public final class Pattern {
 
     /** The text that every matching string starts with, if the pattern is anchored and continues with a literal. */
     public Optional<String> prefix() {
+        Program program = program(QueryMemory.current()::checkInterrupted);
         Instruction first = program.code()[program.start()];
         Instruction second = program.code()[first.next()];
         return first.op() == Instruction.Op.TEXT_START && second.op() == Instruction.Op.LITERAL
@@ -63,7 +96,9 @@ public final class Pattern {
     public boolean find(RawCursor text, Runnable checkpoint) {
         int from = text.valueOffset() + 4;
         int to = from + Bytes.getInt(text.array(), text.valueOffset()) - 1;
-        return new Search(program, new Utf8Text(text.array(), from, to), checkpoint).find(from);
+        try (Search search = new Search(program(checkpoint), new Utf8Text(text.array(), from, to), checkpoint)) {
+            return search.find(from);
+        }
     }
 
     /**
@@ -83,14 +118,15 @@ public final class Pattern {
      * @throws CommandException 51156 if the backtracking limit is exceeded
      */
     public Optional<Match> find(byte[] utf8, int from, Runnable checkpoint) {
-        Search search = new Search(program, new Utf8Text(utf8, 0, utf8.length), checkpoint);
-        if (search.find(from)) {
-            return Optional.of(search.match());
+        try (Search search = new Search(program(checkpoint), new Utf8Text(utf8, 0, utf8.length), checkpoint)) {
+            if (search.find(from)) {
+                return Optional.of(search.match());
+            }
+            if (search.limitExceeded()) {
+                throw ErrorCode.location(
+                        51156, "Error occurred while executing the regular expression: match limit exceeded");
+            }
+            return Optional.empty();
         }
-        if (search.limitExceeded()) {
-            throw ErrorCode.location(
-                    51156, "Error occurred while executing the regular expression: match limit exceeded");
-        }
-        return Optional.empty();
     }
 }

@@ -17,6 +17,10 @@ final class PatternCompiler {
     private static final int MAX_TERMS = 200_000;
     private static final int MAX_DEPTH = 1_000;
 
+    private static final long INSTRUCTION_BYTES = 56;
+
+    private final RegexMemory memory;
+    private final Map<Integer, CodePoints> singletons = new HashMap<>();
     private final Map<Integer, RegexNode> groups;
     private final Map<String, Integer> names;
     private final List<Instruction> code = new ArrayList<>();
@@ -24,7 +28,8 @@ final class PatternCompiler {
     private int terms;
     private int depth;
 
-    PatternCompiler(Map<Integer, RegexNode> groups, Map<String, Integer> names) {
+    PatternCompiler(Map<Integer, RegexNode> groups, Map<String, Integer> names, RegexMemory memory) {
+        this.memory = memory;
         this.groups = groups;
         this.names = new HashMap<>(names);
         groups.keySet().forEach(group -> this.names.put(group.toString(), group));
@@ -42,7 +47,7 @@ final class PatternCompiler {
                 code.set(i, new Instruction(Op.CALL, call.next(), call.first(), entry));
             }
         }
-        return new Program(code.toArray(Instruction[]::new), start, groups.size(), registers);
+        return new Program(code.toArray(Instruction[]::new), start, groups.size(), registers, memory.bytes());
     }
 
     /** Returns the index of the term's first instruction. */
@@ -128,7 +133,8 @@ final class PatternCompiler {
                     repeat(new RegexNode.Repeat(repeat.body(), 0, RegexNode.UNBOUNDED, repeat.greedy()), next));
         }
         RegexNode body = repeat.body() instanceof RegexNode.Literal(var c)
-                ? new RegexNode.AnyOf(new CodePoints(new UnicodeSet(c, c)))
+                ? new RegexNode.AnyOf(
+                        singletons.computeIfAbsent(c, _ -> memory.add(new CodePoints(new UnicodeSet(c, c)))))
                 : repeat.body();
         if (body instanceof RegexNode.AnyOf(var set)) {
             return add(new Instruction(repeat.greedy() ? Op.GREEDY : Op.LAZY, next, repeat.min(), repeat.max(), set));
@@ -202,6 +208,7 @@ final class PatternCompiler {
     }
 
     private int add(Instruction instruction) {
+        memory.add(INSTRUCTION_BYTES + instruction.literal().length);
         code.add(instruction);
         return code.size() - 1;
     }

@@ -38,7 +38,7 @@ final class PatternParser {
             throw Pattern.invalid("unmatched closing parenthesis");
         }
         parser.groups.put(0, whole);
-        return new PatternCompiler(parser.groups, parser.names).compile(whole);
+        return new PatternCompiler(parser.groups, parser.names, in.memory).compile(whole);
     }
 
     private static RegexNode oneOf(List<RegexNode> branches) {
@@ -148,7 +148,7 @@ final class PatternParser {
             case 'R' ->
                 new RegexNode.Atomic(new RegexNode.Alternatives(List.of(
                         new RegexNode.Sequence(List.of(new RegexNode.Literal('\r'), new RegexNode.Literal('\n'))),
-                        new RegexNode.AnyOf(new CodePoints(NamedClasses.verticalSpace())))));
+                        new RegexNode.AnyOf(in.memory.add(new CodePoints(NamedClasses.verticalSpace()))))));
             case 'k' -> backreference(groupName());
             case 'g' ->
                 in.sees("<") || in.sees("'")

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class PatternReader {
     private static final java.util.regex.Pattern POSIX_CLASS = java.util.regex.Pattern.compile("\\[:(\\^?)([a-z]+):]");
 
+    final RegexMemory memory;
     private final String text;
     private final boolean strict;
     private int position;
@@ -19,7 +20,8 @@ final class PatternReader {
     private boolean quoted;
 
     /** @param strict whether an unknown escape is an error, or stands for its letter */
-    PatternReader(String text, String options, boolean strict) {
+    PatternReader(String text, String options, boolean strict, RegexMemory memory) {
+        this.memory = memory;
         this.text = text;
         this.options = options;
         this.strict = strict;
@@ -117,7 +119,7 @@ final class PatternReader {
     }
 
     CodePoints wordCharacters() {
-        return new CodePoints(NamedClasses.posix("word", unicode));
+        return memory.add(new CodePoints(NamedClasses.posix("word", unicode)));
     }
 
     /** Reads a term that matches exactly one character. */
@@ -133,7 +135,7 @@ final class PatternReader {
             }
             set = new UnicodeSet(c, c).closeOver(UnicodeSet.SIMPLE_CASE_INSENSITIVE);
         }
-        return new RegexNode.AnyOf(new CodePoints(set));
+        return new RegexNode.AnyOf(memory.add(new CodePoints(set)));
     }
 
     private UnicodeSet bracketClass() {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 @SuppressWarnings("ArrayRecordComponent")
-record Program(Instruction[] code, int start, int groups, int registers) {
+record Program(Instruction[] code, int start, int groups, int registers, long heapBytes) {
     /** The stack offset of the caller's registers during a subroutine call. */
     static final int FRAME = 0;
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a program on one text by backtracking on an explicit stack. Not thread-safe.
@@ -15,7 +16,7 @@ import org.jspecify.annotations.NullMarked;
  * complement of a register's number and the value to restore.
  */
 @NullMarked
-final class Search {
+final class Search implements AutoCloseable {
     private static final int FAILED = -1;
     private static final int ENTRY = 3;
     private static final int MAX_STACK_BYTES = 48 << 20;
@@ -27,6 +28,7 @@ final class Search {
     private final Utf8Text text;
     private final Runnable checkpoint;
     private final int[] registers;
+    private @Nullable RegexMemory memory;
     private int[] stack = {};
     private int top;
     private int position;
@@ -41,6 +43,23 @@ final class Search {
         this.checkpoint = checkpoint;
         registers = new int[program.registers()];
         Arrays.fill(registers, -1);
+        charge(program.heapBytes());
+    }
+
+    private void charge(long bytes) {
+        if (bytes >= RegexMemory.STEP_BYTES) {
+            if (memory == null) {
+                memory = new RegexMemory(checkpoint);
+            }
+            memory.add(bytes);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (memory != null) {
+            memory.close();
+        }
     }
 
     boolean find(int from) {
@@ -320,6 +339,7 @@ final class Search {
                         "A regular expression needs more than %d MB to match one value. Repeat a character class instead of a group.",
                         MAX_STACK_BYTES >> 20);
             }
+            charge((long) top * Integer.BYTES);
             stack = Arrays.copyOf(stack, Math.max(8 * ENTRY, 2 * top));
         }
         stack[top] = address;

@@ -3,6 +3,7 @@ package io.ostraka.query.run;
 import static io.ostraka.core.error.ErrorCode.EXCEEDED_MEMORY_LIMIT;
 
 import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.QueryMemory;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class OperatorMemory implements AutoCloseable {
-    /** Reservations are rounded down to this step, so small operators never touch the shared budget. */
+    /** Reservations are rounded down to this step. The remainders of a query's operators are charged together. */
     public static final long STEP_BYTES = 256 << 10;
 
     /** The copies of a document that exist at once while it is encoded into a growing buffer. */
@@ -24,10 +25,13 @@ public final class OperatorMemory implements AutoCloseable {
     /** Operators that can spill leave the rest of the operators' share to those that cannot. */
     private static final int SPILLABLE_PERCENT = 60;
 
+    private static final long REMAINDER_STEP_BYTES = 4 << 10;
+
     private final String operator;
     private final RunContext context;
     private MemoryBudget.@Nullable Reservation reservation;
     private long reserved;
+    private long remainder;
 
     public OperatorMemory(String operator, RunContext context) {
         this.operator = operator;
@@ -36,6 +40,24 @@ public final class OperatorMemory implements AutoCloseable {
 
     /** Sets the reservation to the bytes now held. Returns false and changes nothing if they do not fit. */
     public boolean tryHold(long bytes) {
+        long before = remainder;
+        if (tryHoldRemainder(bytes) && tryReserve(bytes)) {
+            return true;
+        }
+        var _ = tryHoldRemainder(before);
+        return false;
+    }
+
+    private boolean tryHoldRemainder(long bytes) {
+        long rounded = Math.min(STEP_BYTES, bytes - bytes % REMAINDER_STEP_BYTES);
+        if (rounded != remainder && !QueryMemory.current().tryAdd(rounded - remainder)) {
+            return false;
+        }
+        remainder = rounded;
+        return true;
+    }
+
+    private boolean tryReserve(long bytes) {
         if (bytes < reserved + STEP_BYTES && bytes >= reserved - STEP_BYTES) {
             return true;
         }
@@ -63,7 +85,7 @@ public final class OperatorMemory implements AutoCloseable {
 
     /** Reserves memory for data that can move to disk. Returns true if the caller must spill it instead. */
     public boolean mustSpill(long bytes) {
-        if (bytes >= reserved && bytes < reserved + STEP_BYTES) {
+        if (bytes >= reserved && bytes < reserved + STEP_BYTES && tryHoldRemainder(bytes)) {
             return false;
         }
         if (!context.spill().isThere()) {
@@ -86,5 +108,6 @@ public final class OperatorMemory implements AutoCloseable {
             reservation.close();
         }
         reserved = 0;
+        var _ = tryHoldRemainder(0);
     }
 }

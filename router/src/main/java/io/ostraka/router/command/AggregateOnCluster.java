@@ -19,8 +19,10 @@ import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.pipeline.ViewBoundary;
+import io.ostraka.query.run.ChargedStream;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.ForeignCollections;
+import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.SpillSpace;
 import io.ostraka.query.stage.Stage;
@@ -205,14 +207,17 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
         Variables variables = Variables.of(let, services.context(operation));
         Pipeline pipeline = Pipeline.optimized(stages, variables);
         if (collection.isEmpty()) {
-            return pipeline.open(DocumentStream.of(List.of()), context(database, collation, current));
+            RunContext context = context(database, collation, current);
+            return ChargedStream.ofPipeline(pipeline.open(DocumentStream.of(List.of()), context), stages, let, context);
         }
+        List<RawDocument> charged = new ArrayList<>(stages);
         Sent sent = Sent.foreign(collection.get(), stages, variables, collation, operation);
         Half half = ShownView.reading(() -> joined(database, collection.get(), pipeline, sent, current), view -> {
             Namespace name = new Namespace(database, collection.get());
             ViewBoundary.enter(operation.client().permit(), name, view.source(), view.pipeline());
             ViewBoundary.checkCollation(name, view.pipeline(), view.collation(), collation);
             List<RawDocument> all = ViewBoundary.join(view.pipeline(), stages, let.keySet());
+            charged.addAll(view.pipeline());
             String source = view.source().collection();
             return joined(
                     database,
@@ -221,7 +226,9 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
                     Sent.foreign(source, all, variables, collation, operation),
                     current);
         });
-        return half.rest().open(stream(half.shards(), current), context(database, half.collation(), current));
+        RunContext context = context(database, half.collation(), current);
+        return ChargedStream.ofPipeline(
+                half.rest().open(stream(half.shards(), current), context), charged, let, context);
     }
 
     /** Opens a joined collection at the pipeline's snapshot. If that expired or predates a migration, reads the current state. */
@@ -373,15 +380,22 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
         return new Half(merged, split.routerAfterMerge(), collation, snapshot);
     }
 
-    private static DocumentStream stream(MergedCursor merged, StreamCursor.Current current) {
+    private DocumentStream stream(MergedCursor merged, StreamCursor.Current current) {
+        OperatorMemory memory = new OperatorMemory("Merging shard results", services.context(current.operation()));
+        current.sources().add(merged);
         return new DocumentStream() {
             @Override
             public RawDocument next() {
-                return merged.take(current.operation());
+                RawDocument next = merged.take(current.operation());
+                // The request reserves one reply at a time, but a pipeline can keep many sources open.
+                memory.hold(current.sources().size() > 2 ? merged.bufferedBytes() : 0);
+                return next;
             }
 
             @Override
             public void close() {
+                current.sources().remove(merged);
+                memory.close();
                 merged.close();
             }
         };

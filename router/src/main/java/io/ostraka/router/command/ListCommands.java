@@ -12,7 +12,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
-import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.ChargedStream;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.MergedCursor;
@@ -67,7 +67,7 @@ final class ListCommands {
             List<RawDocument> rows = visibleCollections(request, operation);
             return services.cursors()
                     .open(
-                            new StreamCursor(operation, _ -> DocumentStream.of(rows)),
+                            new StreamCursor(operation, _ -> ChargedStream.ofListing(rows)),
                             request.namespace(),
                             batch,
                             false,

@@ -15,6 +15,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.query.run.ChargedStream;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.OpenOnShards;
@@ -65,7 +66,7 @@ final class OutsideDocuments {
             case "$shardedDataDistribution" -> distribution(source, request, operation);
             default -> throw UNRECOGNIZED_STAGE.because("Unrecognized pipeline stage name: '%s'", stage);
         };
-        return DocumentStream.of(operation.client().permit().visible(rows));
+        return ChargedStream.ofListing(operation.client().permit().visible(rows));
     }
 
     private List<RawDocument> listing(BsonValue source, AggregateRequest request, Operation operation) {

@@ -9,7 +9,6 @@ import io.ostraka.router.remote.Threads;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
@@ -214,10 +213,6 @@ public final class MergedCursor implements OpenCursor {
 
     @Override
     public long bufferedBytes() {
-        return cursors.stream()
-                .map(ShardCursor::peek)
-                .filter(Objects::nonNull)
-                .mapToLong(document -> document.array().length)
-                .sum();
+        return cursors.stream().mapToLong(ShardCursor::bufferedBytes).sum();
     }
 }

@@ -25,6 +25,8 @@ public final class ShardCursor {
     /** About what stands around a cursor in a reply. */
     private static final int OVERHEAD = 16;
 
+    private static final long DOCUMENT_OVERHEAD = 32;
+
     private final ShardId shard;
     private final ReplicaSetClient set;
     private final String database;
@@ -32,6 +34,7 @@ public final class ShardCursor {
     private RawDocument opening;
     private final Deque<RawDocument> fetched = new ArrayDeque<>();
     private long id;
+    private volatile long bufferedBytes;
     private Optional<RawDocument> resumeToken = Optional.empty();
 
     /** @param reply of the command that opened it: {@code {cursor: {firstBatch, id, ns}}} */
@@ -71,6 +74,7 @@ public final class ShardCursor {
         while (element.next()) {
             fetched.add(element.document());
         }
+        bufferedBytes = cursor.array().length + DOCUMENT_OVERHEAD * fetched.size();
     }
 
     /** The next document, left where it is; null where none is fetched. */
@@ -157,5 +161,10 @@ public final class ShardCursor {
 
     public boolean isOpen() {
         return id != 0;
+    }
+
+    /** The size of the last batch. Any thread may call this. */
+    public long bufferedBytes() {
+        return bufferedBytes;
     }
 }

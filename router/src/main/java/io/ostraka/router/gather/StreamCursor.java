@@ -5,7 +5,9 @@ import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.query.run.DocumentStream;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.bson.BsonTimestamp;
 
@@ -19,6 +21,7 @@ public final class StreamCursor implements OpenCursor {
         private volatile Operation operation;
 
         private final Operation.Options opened;
+        private final Set<MergedCursor> sources = new HashSet<>();
         private volatile Optional<BsonTimestamp> snapshot = Optional.empty();
 
         public Current(Operation opener) {
@@ -44,6 +47,11 @@ public final class StreamCursor implements OpenCursor {
         public Current at(Optional<BsonTimestamp> time) {
             snapshot = time;
             return this;
+        }
+
+        /** The open shard cursors that the stream reads, whose buffers are charged to the client's cursor. */
+        public Set<MergedCursor> sources() {
+            return sources;
         }
 
         public Operation operation() {
@@ -87,6 +95,9 @@ public final class StreamCursor implements OpenCursor {
 
     @Override
     public long bufferedBytes() {
-        return kept == null ? 0 : kept.size();
+        return (kept == null ? 0 : kept.size())
+                + current.sources.stream()
+                        .mapToLong(MergedCursor::bufferedBytes)
+                        .sum();
     }
 }

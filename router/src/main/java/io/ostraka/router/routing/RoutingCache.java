@@ -5,6 +5,7 @@ import io.ostraka.command.request.RoutingRequests.CreateDatabaseRequest;
 import io.ostraka.command.request.RoutingRequests.GetDatabaseRequest;
 import io.ostraka.command.request.RoutingRequests.GetRoutingRequest;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.ChunkCodec;
@@ -33,7 +34,7 @@ import org.bson.BsonDocument;
  */
 public final class RoutingCache {
     /** Collections remembered; past it all are forgotten and asked for again. */
-    private static final int MAX_ENTRIES = 50_000;
+    private static final long MAX_ENTRIES = Math.min(50_000, MemoryBudget.HEAP.cacheBytes() / 1_024);
 
     /** How long an operation waits while another one asks for the same collection. */
     private static final long LONGEST_WAIT_NANOS = 60_000_000_000L;

@@ -253,4 +253,10 @@ public final class ClusterStream implements OpenCursor {
         pending.clear();
         feeds.forEach(ShardFeed::close);
     }
+
+    @Override
+    public long bufferedBytes() {
+        return pending.stream().mapToLong(RawDocument::size).sum()
+                + feeds.stream().mapToLong(ShardFeed::bufferedBytes).sum();
+    }
 }

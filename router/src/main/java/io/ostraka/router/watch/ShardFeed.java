@@ -5,6 +5,8 @@ import io.ostraka.command.watch.ResumeToken;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
@@ -54,6 +56,9 @@ final class ShardFeed {
     private long reachedAtNanos;
     private int broken;
 
+    /** Holds a batch that arrives between requests, until the client's cursor is charged for it. */
+    private final MemoryBudget.Reservation prefetched = MemoryBudget.HEAP.open(MemoryBudget.Use.RETAINED);
+
     /**
      * @param start the place it begins after
      * @param opened where it is open already
@@ -98,6 +103,13 @@ final class ShardFeed {
         return event == null
                 ? Optional.empty()
                 : Optional.of(ResumeToken.of(event.find("_id").document()));
+    }
+
+    long bufferedBytes() {
+        if (asking.isDone()) {
+            prefetched.close();
+        }
+        return cursor.map(ShardCursor::bufferedBytes).orElse(0L);
     }
 
     void poll() {
@@ -155,7 +167,13 @@ final class ShardFeed {
             } else {
                 cursor = Optional.of(opening.apply(fetched, operation));
             }
-            taken(cursor.get());
+            ShardCursor filled = cursor.get();
+            if (!prefetched.tryGrowWithinShare(filled.bufferedBytes())) {
+                cursor = Optional.empty();
+                filled.close(services.clock());
+                throw RequestMemory.exhausted("buffer a batch of change events", filled.bufferedBytes());
+            }
+            taken(filled);
             broken = 0;
         } catch (CommandException failed) {
             if (!ResumableErrors.isResumable(failed) || ++broken > REOPENINGS) {
@@ -193,8 +211,9 @@ final class ShardFeed {
 
     /** Ends it, without waiting for it. */
     void close() {
-        CompletableFuture<Void> unused = asking.whenComplete((_, _) -> cursor.filter(ShardCursor::isOpen)
-                .ifPresent(open -> services.threads()
-                        .aside("closing a change stream on " + shard, () -> open.close(services.clock()))));
+        CompletableFuture<Void> unused = asking.whenComplete((_, _) -> prefetched.close())
+                .whenComplete((_, _) -> cursor.filter(ShardCursor::isOpen)
+                        .ifPresent(open -> services.threads()
+                                .aside("closing a change stream on " + shard, () -> open.close(services.clock()))));
     }
 }

@@ -1,14 +1,16 @@
 package io.ostraka.security.user;
 
-import io.ostraka.command.dispatch.LocalConnection;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
+import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.Document;
+import org.bson.conversions.Bson;
 import org.jspecify.annotations.NullMarked;
 
 /** The client's side of SCRAM for a connection within this process, so the server's signature needs no check. */
@@ -20,12 +22,12 @@ public final class PasswordLogin {
 
     /** Logs the connection in, or throws AuthenticationFailed. {@code hashing} runs the CPU-bound step. */
     public static void logIn(
-            LocalConnection connection,
+            BiFunction<String, Bson, BsonDocument> connection,
             QualifiedName user,
             String password,
             Function<Supplier<byte[]>, byte[]> hashing) {
         BsonArray offered = connection
-                .run(
+                .apply(
                         "admin",
                         new Document("hello", 1).append("saslSupportedMechs", user.database() + "." + user.name()))
                 .getArray("saslSupportedMechs", new BsonArray());
@@ -61,10 +63,11 @@ public final class PasswordLogin {
                 last + ",p=" + Base64.getEncoder().encodeToString(proof));
     }
 
-    private static String exchange(LocalConnection connection, QualifiedName user, Document command, String payload) {
+    private static String exchange(
+            BiFunction<String, Bson, BsonDocument> connection, QualifiedName user, Document command, String payload) {
         return new String(
                 connection
-                        .run(user.database(), command.append("payload", payload.getBytes(StandardCharsets.UTF_8)))
+                        .apply(user.database(), command.append("payload", payload.getBytes(StandardCharsets.UTF_8)))
                         .getBinary("payload")
                         .getData(),
                 StandardCharsets.UTF_8);

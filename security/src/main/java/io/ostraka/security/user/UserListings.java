@@ -6,6 +6,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.security.privilege.BuiltinRoles;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,6 +50,7 @@ public final class UserListings {
         List<BsonDocument> users = fields.own().isNumber() || isForAllDatabases(fields)
                 ? inDatabase(store, UserStore.USERS, isForAllDatabases(fields) ? "" : fields.database())
                 : QualifiedName.parseAll(fields.own(), "user", fields.database()).stream()
+                        .distinct()
                         .flatMap(name -> store.get(UserStore.USERS, name.id()).stream())
                         .toList();
         for (BsonDocument user : users) {
@@ -87,7 +89,7 @@ public final class UserListings {
         }
         RoleGraph graph = new RoleGraph(store);
         BsonArray roles = new BsonArray();
-        for (QualifiedName name : names) {
+        for (QualifiedName name : new LinkedHashSet<>(names)) {
             graph.find(name).ifPresent(role -> {
                 graph.addInherited(role);
                 BsonArray own = role.getArray(Restrictions.FIELD, new BsonArray());

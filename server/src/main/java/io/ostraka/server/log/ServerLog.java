@@ -30,11 +30,14 @@ public final class ServerLog implements RecentLog, AutoCloseable {
         REOPEN
     }
 
+    private static final long MAX_RETAINED_CHARS = 4 << 20;
+
     private final Optional<Path> file;
     private final Rotation rotation;
     private final PrintStream terminal;
     private final Map<String, Deque<String>> recent = new HashMap<>();
     private final Map<String, Long> totals = new HashMap<>();
+    private long retainedChars;
     private OutputStream out;
 
     private ServerLog(Optional<Path> file, Rotation rotation, PrintStream terminal) {
@@ -168,8 +171,9 @@ public final class ServerLog implements RecentLog, AutoCloseable {
     private void keep(String log, String line) {
         Deque<String> lines = recent.computeIfAbsent(log, ignored -> new ArrayDeque<>());
         lines.addLast(line);
-        if (lines.size() > MAX_LINES) {
-            lines.removeFirst();
+        retainedChars += line.length();
+        while (lines.size() > MAX_LINES || (retainedChars > MAX_RETAINED_CHARS && !lines.isEmpty())) {
+            retainedChars -= lines.removeFirst().length();
         }
         totals.merge(log, 1L, Long::sum);
     }

@@ -28,6 +28,9 @@ public final class FrameDecoder {
     /** A little above the largest write batch, so that its own check can answer. */
     private static final int MAX_DOCUMENTS = 250_000;
 
+    /** No command takes more than two. */
+    private static final int MAX_SEQUENCES = 4;
+
     private static final int KNOWN_REQUIRED_FLAGS = Message.CHECKSUM_PRESENT | Message.MORE_TO_COME;
 
     private FrameDecoder() {}
@@ -118,6 +121,10 @@ public final class FrameDecoder {
                 body = RawDocument.at(frame, at);
                 at += BsonCheck.document(frame, at, end);
             } else if (kind == 1) {
+                if (sequences.size() == MAX_SEQUENCES) {
+                    throw PROTOCOL_ERROR.because(
+                            "Too many document sequences in OP_MSG: the limit is %d", MAX_SEQUENCES);
+                }
                 at = sequence(frame, at, end, sequences);
             } else {
                 throw PROTOCOL_ERROR.because("Unknown section kind %d", kind);

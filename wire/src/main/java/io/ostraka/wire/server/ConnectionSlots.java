@@ -1,7 +1,9 @@
 package io.ostraka.wire.server;
 
+import io.ostraka.core.memory.MemoryBudget;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -9,12 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Applies the connection limit so that unauthenticated connections cannot lock out users and members. They may use
  * any free slot, because the monitoring connections of drivers never log in. Once the server is full, they are
- * evicted for as long as they hold more than half of the slots. Thread-safe.
+ * evicted for as long as they hold more than half of the slots. Their number is also limited by the heap. Thread-safe.
  */
 @NullMarked
 final class ConnectionSlots {
@@ -23,6 +27,10 @@ final class ConnectionSlots {
 
     private record Candidate(ServerConnection connection, long silentNanos) {}
 
+    /** Allows an unauthenticated connection 32 KB of half the heap, for its buffers, stack and handshake. */
+    private static final long MAX_UNAUTHENTICATED = MemoryBudget.HEAP.capacity() / (32 << 10);
+
+    private final AtomicLong arrivals = new AtomicLong();
     private final int limit;
     private final Set<ServerConnection> holders = ConcurrentHashMap.newKeySet();
 
@@ -32,6 +40,12 @@ final class ConnectionSlots {
 
     boolean isFull() {
         return holders.size() >= limit;
+    }
+
+    /** Counts a new connection, and returns whether to call {@link #evict} before it takes a slot. */
+    boolean needsEviction() {
+        return isFull()
+                || (holders.size() > MAX_UNAUTHENTICATED && arrivals.incrementAndGet() % EVICTION_BATCH_DIVISOR == 0);
     }
 
     void take(ServerConnection connection) {
@@ -57,16 +71,27 @@ final class ConnectionSlots {
                         .add(new Candidate(connection, nowNanos - connection.lastUnauthenticatedActivity()));
             }
         }
-        int excess = unauthenticated - limit / 2;
+        if (unauthenticated > MAX_UNAUTHENTICATED) {
+            return release(byAddress.values().stream()
+                    .sorted(Comparator.comparingInt(each -> -each.size()))
+                    .flatMap(ConnectionSlots::longestSilentFirst)
+                    .limit(unauthenticated - MAX_UNAUTHENTICATED));
+        }
+        int excess = isFull() ? unauthenticated - limit / 2 : 0;
         if (excess <= 0) {
             return List.of();
         }
-        List<ServerConnection> evicted =
-                byAddress.values().stream().max(Comparator.comparingInt(List::size)).orElseThrow().stream()
-                        .sorted(Comparator.comparingLong(Candidate::silentNanos).reversed())
-                        .limit(Math.clamp(limit / EVICTION_BATCH_DIVISOR, 1, excess))
-                        .map(Candidate::connection)
-                        .toList();
+        return release(longestSilentFirst(Collections.max(byAddress.values(), Comparator.comparingInt(List::size)))
+                .limit(Math.clamp(limit / EVICTION_BATCH_DIVISOR, 1, excess)));
+    }
+
+    private static Stream<Candidate> longestSilentFirst(List<Candidate> candidates) {
+        return candidates.stream()
+                .sorted(Comparator.comparingLong(Candidate::silentNanos).reversed());
+    }
+
+    private List<ServerConnection> release(Stream<Candidate> candidates) {
+        List<ServerConnection> evicted = candidates.map(Candidate::connection).toList();
         evicted.forEach(this::release);
         return evicted;
     }

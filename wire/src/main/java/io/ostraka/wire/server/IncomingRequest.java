@@ -43,12 +43,12 @@ final class IncomingRequest implements AutoCloseable {
     private boolean rejected;
 
     /** A multiplexed connection never waits, since that would delay its other requests; the sender retries. */
-    IncomingRequest(WireServer server, boolean internal, boolean multiplexed) {
+    IncomingRequest(WireServer server, MemoryBudget.Use use, boolean multiplexed) {
         this.server = server;
-        use = internal ? MemoryBudget.Use.CLUSTER_REQUESTS : MemoryBudget.Use.CLIENT_REQUESTS;
+        this.use = use;
         reservation = MemoryBudget.HEAP.open(use);
         memory = new RequestMemory(MemoryBudget.HEAP, server.clock());
-        timeoutNanos = multiplexed ? 0 : RequestMemory.WAIT_TIMEOUT_NANOS;
+        timeoutNanos = multiplexed || use == MemoryBudget.Use.UNAUTHENTICATED ? 0 : RequestMemory.WAIT_TIMEOUT_NANOS;
     }
 
     RequestMemory memory() {
@@ -58,7 +58,7 @@ final class IncomingRequest implements AutoCloseable {
     /** Returns the next request, or empty when the other end has closed. */
     Optional<Incoming> read(Link link, int maxBytes) throws IOException {
         link.limitFrames(maxBytes);
-        byte[] frame = link.receive(this::admit);
+        byte[] frame = link.receive(start -> size(start) <= maxBytes && admit(start));
         if (frame == null) {
             return Optional.empty();
         }
@@ -84,7 +84,8 @@ final class IncomingRequest implements AutoCloseable {
 
     private boolean admit(byte[] start) {
         int size = size(start);
-        if (size > RequestMemory.EXEMPT_BYTES && !isReplication(start)) {
+        if (size > (use == MemoryBudget.Use.UNAUTHENTICATED ? FrameBounds.HANDSHAKE_BYTES : RequestMemory.EXEMPT_BYTES)
+                && !isReplication(start)) {
             rejected = !reservation.growTo(RequestMemory.COPIES * size, server.clock(), timeoutNanos, () -> {});
             admittedNanos = rejected ? 0 : server.nanos() | 1;
         }

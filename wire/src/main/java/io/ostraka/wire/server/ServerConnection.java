@@ -8,6 +8,8 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Connection;
 import io.ostraka.core.operation.User;
@@ -140,7 +142,9 @@ final class ServerConnection {
     private boolean serveNext() throws IOException {
         current = new IncomingRequest(
                 server,
-                client.ofCluster(),
+                client.ofCluster()
+                        ? MemoryBudget.Use.CLUSTER_REQUESTS
+                        : lacksAuthentication() ? MemoryBudget.Use.UNAUTHENTICATED : MemoryBudget.Use.CLIENT_REQUESTS,
                 client.ofCluster() && !handshake.get().exclusive());
         try {
             Optional<Incoming> incoming = limits.read(current, link, client);
@@ -179,6 +183,7 @@ final class ServerConnection {
             }
             case Incoming.Msg msg -> {
                 if (handshake.isPresent()
+                        && msg.message().body().size() <= RequestMemory.EXEMPT_BYTES
                         && ClusterHandshake.concerns(msg.message().body())) {
                     return shakeHands(msg);
                 }
@@ -384,11 +389,13 @@ final class ServerConnection {
 
     /** Remembers who a client says it is. Only the first time counts. */
     private void introduce(RawDocument hello) {
-        if (client.metadata().isEmpty() && hello.get("client") instanceof org.bson.BsonDocument metadata) {
+        RawCursor sent = hello.find("client");
+        if (client.metadata().isEmpty() && sent != null && sent.isDocument()) {
+            RawDocument metadata = ClientMetadata.retain(sent.document());
             client = new Client(
                     client.connectionId(),
                     client.remote(),
-                    Optional.of(RawDocument.of(metadata)),
+                    Optional.of(metadata),
                     client.user(),
                     client.ofCluster(),
                     client.connection());
@@ -396,7 +403,7 @@ final class ServerConnection {
                     .addKeyValue("id", 51800)
                     .addKeyValue("remote", client.remote())
                     .addKeyValue("client", "conn" + client.connectionId())
-                    .addKeyValue("doc", metadata.toJson())
+                    .addKeyValue("doc", metadata.toString())
                     .log("client metadata");
         }
     }

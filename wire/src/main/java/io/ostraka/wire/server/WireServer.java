@@ -205,7 +205,7 @@ public final class WireServer implements AutoCloseable {
     }
 
     private void admit(Link link) {
-        if (slots.isFull() && requiresAuthentication()) {
+        if (requiresAuthentication() && slots.needsEviction()) {
             for (ServerConnection evicted : slots.evict(nanos())) {
                 log(20_000_253, "Closing an unauthenticated connection because there are too many", evicted);
                 evicted.link().close();

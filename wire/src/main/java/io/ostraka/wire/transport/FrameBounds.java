@@ -12,6 +12,9 @@ public record FrameBounds(int maxBytes) {
     /** What clients are told: 48 000 000 bytes. */
     public static final FrameBounds DEFAULT = new FrameBounds(48_000_000);
 
+    /** Fits a handshake or login. Before a login, only messages up to this size are exempt from the memory budget. */
+    public static final int HANDSHAKE_BYTES = 4 << 10;
+
     int check(int length) throws FrameException {
         if (length < HEADER || length > maxBytes) {
             throw new FrameException("message length " + length + " is not between " + HEADER + " and " + maxBytes);

@@ -29,7 +29,7 @@ final class SocketLink implements Link {
     /** Most requests fit, so that one system call reads one; small enough for ten thousand idle connections. */
     private static final int BUFFER = 1024;
     /** Where requests are larger, one who sent such gets a buffer for the next, up to this. */
-    private static final int LARGEST_BUFFER = 4096;
+    private static final int LARGEST_BUFFER = FrameBounds.HANDSHAKE_BYTES;
     /** What is allocated on a length's word alone; more only as bytes arrive. */
     private static final int TRUSTED = RequestMemory.EXEMPT_BYTES;
 
@@ -218,7 +218,8 @@ final class SocketLink implements Link {
             end += readSome(buffer, end, buffer.length - end);
         }
         int length = checkLength(Bytes.getInt(buffer, 0));
-        byte[] frame = new byte[Math.min(length, TRUSTED)];
+        byte[] frame =
+                new byte[Math.min(length, frameLimit == Integer.MAX_VALUE ? TRUSTED : FrameBounds.HANDSHAKE_BYTES)];
         int filled = Math.min(length, end);
         System.arraycopy(buffer, 0, frame, 0, filled);
         at = filled;

@@ -32,6 +32,7 @@ import io.ostraka.query.expression.Variables;
 import io.ostraka.query.pipeline.EventPipeline;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.plan.FindQuery;
+import io.ostraka.query.run.ChargedStream;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
@@ -263,7 +264,7 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
             throw UNRECOGNIZED_STAGE.because("Unrecognized pipeline stage name: '%s'", name);
         }
         BsonDocument options = source.isDocument() ? source.asDocument() : new BsonDocument();
-        return DocumentStream.of(
+        return ChargedStream.ofListing(
                 operation.client().permit().visible(stage.documents(opened, request.namespace(), options, operation)));
     }
 }

@@ -15,6 +15,7 @@ import io.ostraka.query.expression.Variables;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.pipeline.ViewBoundary;
 import io.ostraka.query.plan.FindQuery;
+import io.ostraka.query.run.ChargedStream;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.ForeignCollections;
 import io.ostraka.query.run.RunContext;
@@ -72,7 +73,7 @@ public final class ForeignReads implements ForeignCollections {
                 .orElse(stages);
         Pipeline pipeline = Pipeline.optimized(all, Variables.of(let, context));
         if (collection.isEmpty()) {
-            return pipeline.open(DocumentStream.of(List.of()), own);
+            return ChargedStream.ofPipeline(pipeline.open(DocumentStream.of(List.of()), own), all, let, own);
         }
         Namespace source = shown.map(ResolvedView::source).orElseGet(() -> new Namespace(database, collection.get()));
         permit.check(source);
@@ -93,6 +94,6 @@ public final class ForeignReads implements ForeignCollections {
                 .map(entry -> selection.open(view, entry))
                 .map(Execution::documents)
                 .orElseGet(() -> DocumentStream.of(List.of()));
-        return pushdown.rest().open(documents, own);
+        return ChargedStream.ofPipeline(pushdown.rest().open(documents, own), all, let, own);
     }
 }

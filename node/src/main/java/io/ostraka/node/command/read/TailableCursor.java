@@ -111,4 +111,9 @@ final class TailableCursor implements OpenCursor {
     public void close() {
         kept = null;
     }
+
+    @Override
+    public long bufferedBytes() {
+        return kept == null ? 0 : kept.size();
+    }
 }

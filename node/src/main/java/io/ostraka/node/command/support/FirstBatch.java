@@ -5,7 +5,7 @@ import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.request.FindRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.ChargedStream;
 import java.util.List;
 import java.util.OptionalInt;
 
@@ -20,7 +20,7 @@ public final class FirstBatch {
             CursorRegistry cursors,
             Operation operation) {
         DocumentCursor cursor =
-                new DocumentCursor(DocumentStream.of(documents), () -> {}, new DocumentCursor.Puller(operation));
+                new DocumentCursor(ChargedStream.ofListing(documents), () -> {}, new DocumentCursor.Puller(operation));
         BatchReply batch = BatchReply.first(namespace, batchSize.orElse(FindRequest.FIRST_BATCH));
         return cursors.open(cursor, namespace, batch, false, false, operation);
     }

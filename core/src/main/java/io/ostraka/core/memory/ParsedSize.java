@@ -1,0 +1,100 @@
+package io.ostraka.core.memory;
+
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Estimates the heap that BSON takes once it is decoded, parsed and planned, without decoding it. */
+@NullMarked
+public final class ParsedSize {
+    private static final long VALUE_BYTES = 48;
+    private static final long FIELD_BYTES = 96;
+    private static final long CONTAINER_BYTES = 128;
+    private static final long PATH_PART_BYTES = 256;
+    private static final long PATTERN_BYTES = 512;
+
+    /** The expansion of text that is split into words, and of the scope of a code value. */
+    private static final long SPLIT_FACTOR = 48;
+
+    /** A query exists as decoded values, as a syntax tree and as a plan. */
+    private static final int QUERY_COPIES = 3;
+
+    private ParsedSize() {}
+
+    /** Estimates a command, filter, stage or definition. */
+    public static long of(RawDocument query) {
+        return container(query, false, QUERY_COPIES);
+    }
+
+    public static long of(List<RawDocument> queries) {
+        return queries.stream().mapToLong(ParsedSize::of).sum();
+    }
+
+    /** Estimates one field of a command. */
+    public static long of(RawCursor field) {
+        return element(field, false, QUERY_COPIES);
+    }
+
+    /** Estimates an update operator's field, whose value is decoded once and not interpreted. */
+    public static long ofAssignment(RawCursor field) {
+        return name(field, QUERY_COPIES) + element(field, true, 1);
+    }
+
+    private static long container(RawDocument container, boolean array, int copies) {
+        long total = copies * CONTAINER_BYTES;
+        for (RawCursor element = container.cursor(); element.next(); ) {
+            total += element(element, array, copies);
+        }
+        return total;
+    }
+
+    private static long element(RawCursor element, boolean inArray, int copies) {
+        long own = copies * VALUE_BYTES + (inArray ? 0 : name(element, copies));
+        long size = element.valueSize();
+        boolean query = copies >= QUERY_COPIES;
+        return own
+                + switch (element.type()) {
+                    // Each enclosing stage keeps its own copy of a nested pipeline.
+                    case DOCUMENT ->
+                        container(element.document(), false, query && nestsPipeline(element) ? copies + 2 : copies);
+                    case ARRAY ->
+                        container(element.document(), true, copies)
+                                + (element.nameEquals("$unset")
+                                        ? pathParts(element.array(), element.valueOffset(), element.valueSize())
+                                        : 0);
+                    case STRING -> copies * size + (query ? interpreted(element) : 0);
+                    case REGULAR_EXPRESSION -> copies * (size + PATTERN_BYTES);
+                    case JAVASCRIPT_WITH_SCOPE -> copies * size * SPLIT_FACTOR;
+                    default -> copies * size;
+                };
+    }
+
+    private static boolean nestsPipeline(RawCursor stage) {
+        return stage.nameEquals("$lookup") || stage.nameEquals("$unionWith") || stage.nameEquals("$facet");
+    }
+
+    private static long name(RawCursor field, int copies) {
+        return copies * (FIELD_BYTES + field.nameLength())
+                + pathParts(field.array(), field.nameOffset(), field.nameLength());
+    }
+
+    private static long interpreted(RawCursor text) {
+        if (text.nameEquals("$search")) {
+            return SPLIT_FACTOR * QUERY_COPIES * text.valueSize();
+        }
+        if (text.nameEquals("$regex") || text.nameEquals("pattern")) {
+            return QUERY_COPIES * PATTERN_BYTES;
+        }
+        int start = text.valueOffset() + Integer.BYTES;
+        return text.array()[start] == '$' ? pathParts(text.array(), start, text.valueSize() - Integer.BYTES) : 0;
+    }
+
+    private static long pathParts(byte[] bytes, int start, int length) {
+        long dots = 0;
+        for (int i = start; i < start + length; i++) {
+            dots += bytes[i] == '.' ? 1 : 0;
+        }
+        return dots * PATH_PART_BYTES;
+    }
+}

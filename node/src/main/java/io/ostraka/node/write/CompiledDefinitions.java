@@ -1,0 +1,36 @@
+package io.ostraka.node.write;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.ParsedSize;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches compiled validators or indexes by ident. It starts over when it is full, which discards those of dropped
+ * collections. Thread-safe; reads take no lock.
+ */
+@NullMarked
+final class CompiledDefinitions<T> {
+    private static final long MAX_BYTES = 4 * MemoryBudget.HEAP.cacheBytes();
+
+    private final Map<Integer, T> byIdent = new ConcurrentHashMap<>();
+    private long bytes;
+
+    @Nullable
+    T get(int ident) {
+        return byIdent.get(ident);
+    }
+
+    synchronized T put(int ident, RawDocument definition, T compiled) {
+        if (bytes > MAX_BYTES) {
+            byIdent.clear();
+            bytes = 0;
+        }
+        bytes += ParsedSize.of(definition);
+        byIdent.put(ident, compiled);
+        return compiled;
+    }
+}

@@ -1,0 +1,68 @@
+package io.ostraka.query.run;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.memory.ParsedSize;
+import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.query.value.ValueSize;
+import java.util.List;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** A stream that holds a fixed amount of the memory budget until it is closed. */
+@NullMarked
+public final class ChargedStream implements DocumentStream {
+    private static final long OPEN_PLAN_BYTES = 4 << 10;
+
+    private final DocumentStream input;
+    private final OperatorMemory memory;
+
+    private ChargedStream(DocumentStream input, long bytes, RunContext context) {
+        this.input = input;
+        memory = new OperatorMemory("A nested pipeline", context);
+        try {
+            memory.hold(bytes);
+        } catch (CommandException exhausted) {
+            input.close();
+            throw exhausted;
+        }
+    }
+
+    /** Charges a running nested pipeline for its stages and variables. Takes ownership of the stream. */
+    public static DocumentStream ofPipeline(
+            DocumentStream stream, List<RawDocument> stages, BsonDocument let, RunContext context) {
+        return new ChargedStream(
+                stream,
+                OPEN_PLAN_BYTES
+                        + ParsedSize.of(stages) / 2
+                        + new ValueSize("let").add(let).heapBytes(),
+                context);
+    }
+
+    /** Streams a listing, which stays charged to the request and then to its cursor. */
+    public static DocumentStream ofListing(List<RawDocument> rows) {
+        long bytes = rows.stream().mapToLong(row -> row.size() + 64L).sum();
+        if (!QueryMemory.current().tryAdd(bytes)) {
+            throw RequestMemory.exhausted("hold a listing", bytes);
+        }
+        return DocumentStream.of(rows);
+    }
+
+    @Override
+    public @Nullable RawDocument next() {
+        return input.next();
+    }
+
+    @Override
+    public long skip(long count) {
+        return input.skip(count);
+    }
+
+    @Override
+    public void close() {
+        memory.close();
+        input.close();
+    }
+}
