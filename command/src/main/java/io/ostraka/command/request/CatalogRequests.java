@@ -151,4 +151,21 @@ public final class CatalogRequests {
             return new BsonDocument(NAME, new BsonString(namespace.toString())).append("switches", switches);
         }
     }
+
+    /** Keeps the temporary collection of a router's {@code $out} for some seconds, after which it is dropped. */
+    public record LeaseTemporaryRequest(Namespace namespace, long seconds) {
+        public static final String NAME = "_configsvrLeaseTemporaryCollection";
+        public static final long DEFAULT_SECONDS = 120;
+
+        public static LeaseTemporaryRequest parse(Fields fields) {
+            return new LeaseTemporaryRequest(
+                    Namespace.parse(fields.ownString()),
+                    fields.wholeNumber("seconds").orElse(DEFAULT_SECONDS));
+        }
+
+        public BsonDocument toBson() {
+            return new BsonDocument(NAME, new BsonString(namespace.toString()))
+                    .append("seconds", new BsonInt64(seconds));
+        }
+    }
 }

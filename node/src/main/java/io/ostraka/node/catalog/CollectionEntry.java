@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
 import io.ostraka.core.check.Check;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.query.collation.Collation;
@@ -210,5 +211,13 @@ public record CollectionEntry(
                 stored.getBoolean("preImages").getValue(),
                 indexes,
                 Optional.ofNullable(stored.get("ownership")).map(owned -> Ownership.of(owned.asDocument())));
+    }
+
+    /** Throws BackgroundOperationInProgressForNamespace if an index is being built. */
+    public void checkNoIndexBuild(String action) {
+        if (!indexes.stream().allMatch(IndexEntry::isReady)) {
+            throw ErrorCode.BACKGROUND_OPERATION_IN_PROGRESS_FOR_NAMESPACE.because(
+                    "Cannot %s %s: an index build is currently running. Retry when it finishes.", action, namespace);
+        }
     }
 }

@@ -7,6 +7,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.OUT_CANNOT_BE_CAPPED;
 
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
@@ -23,6 +24,8 @@ import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.query.output.OutCollection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -166,27 +169,66 @@ public final class CollectionWriter {
         return change(namespace, operation, (_, found, changes) -> {
             Optional<CollectionEntry> existing = found.filter(which);
             parts.checkDdl(operation, namespace, existing, ReservedCollections.Access.DROP);
-            existing.ifPresent(entry -> {
-                changes.catalog(new CatalogChange.Drop(entry.ident()));
-                changes.command(
-                        namespace,
-                        Optional.of(entry.uuid()),
-                        new BsonDocument("drop", new BsonString(namespace.collection())));
-            });
+            existing.ifPresent(entry -> addDrop(entry, changes));
             return existing.isPresent();
         });
     }
 
-    /** Drops all collections of a database, including those being created, and returns their number. */
+    private static void addDrop(CollectionEntry entry, ChangeList changes) {
+        changes.catalog(new CatalogChange.Drop(entry.ident()));
+        changes.command(
+                entry.namespace(),
+                Optional.of(entry.uuid()),
+                new BsonDocument("drop", new BsonString(entry.namespace().collection())));
+    }
+
+    /** Fills a temporary collection and then renames it. Throws NamespaceExists if the name is taken by then. */
+    public void createFilled(Namespace namespace, BsonDocument options, Consumer<Namespace> fill, Operation operation) {
+        parts.checkAccess(operation, namespace, ReservedCollections.Access.ALTER);
+        Namespace temporary = OutCollection.beside(namespace, parts.ids().uuid());
+        Term term = parts.terms().current();
+        try {
+            create(temporary, new Definition(Optional.empty(), options, List.of(), Optional.empty()), operation);
+            fill.accept(temporary);
+            rename(temporary, namespace, false, operation);
+        } finally {
+            // A collection that movePrimary has begun to track must be dropped by the config servers.
+            Cleanup.run(
+                    parts,
+                    term,
+                    cleanup -> drop(temporary, entry -> entry.ownership().isEmpty(), cleanup));
+        }
+    }
+
+    /** Drops a temporary collection, in the background if necessary. After a step-down, the next primary does. */
+    public void discard(Namespace temporary) {
+        Cleanup.run(parts, parts.terms().current(), cleanup -> drop(temporary, cleanup));
+    }
+
+    /** Atomically drops all collections of a database, including those being created, and returns their number. */
     public int dropDatabase(String database, Operation operation) {
+        return dropDatabase(database, false, operation);
+    }
+
+    /** Drops a database. With {@code withEvent}, the same write has the {@code dropDatabase} event, if anything is dropped. */
+    public int dropDatabase(String database, boolean withEvent, Operation operation) {
         // Order matters: a creator holds its lock until the collection is in the catalog.
         Set<Namespace> names = locked(database);
         parts.views().catalog().ofDatabase(database).forEach(entry -> names.add(entry.namespace()));
-        int dropped = 0;
-        for (Namespace name : names) {
-            dropped += drop(name, operation) ? 1 : 0;
-        }
-        return dropped;
+        LockSet locks = parts.terms().current().locks().begin().collections(List.of(), names, operation);
+        List<CollectionEntry> dropped = new ArrayList<>();
+        propose(locks, operation, changes -> {
+            names.forEach(name -> parts.views().catalog().find(name).ifPresent(dropped::add));
+            dropped.forEach(entry -> addDrop(entry, changes));
+            if (withEvent && !dropped.isEmpty()) {
+                changes.command(
+                        new Namespace(database, "cmd"),
+                        Optional.empty(),
+                        new BsonDocument("dropDatabase", new BsonInt32(1)));
+            }
+            return true;
+        });
+        return dropped.size();
     }
 
     /** Waits until the collection creations now running in a database have committed or aborted. */
@@ -229,8 +271,13 @@ public final class CollectionWriter {
             CollectionEntry source =
                     found.orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Source collection %s does not exist", from));
             source.checkIsCollection();
+            source.checkNoIndexBuild("rename");
             Optional<CollectionEntry> target = parts.views().catalog().find(to);
-            target.ifPresent(CollectionEntry::checkIsCollection);
+            // A coordinator has already committed the rename, so it replaces any target.
+            boolean committed = ReservedCollections.isInternal(operation);
+            if (!committed) {
+                target.ifPresent(CollectionEntry::checkIsCollection);
+            }
             if (target.isPresent()) {
                 if (!dropTarget) {
                     throw NAMESPACE_EXISTS.because("target namespace exists: %s", to);
@@ -239,6 +286,12 @@ public final class CollectionWriter {
                         && target.get().ownership().isPresent()) {
                     throw CONFLICTING_OPERATION_IN_PROGRESS.because(
                             "target namespace %s is being sharded; try again", to);
+                }
+                if (!committed) {
+                    target.get().checkNoIndexBuild("replace");
+                    if (OutCollection.isOne(from)) {
+                        OutTarget.checkUnchanged(source, target.get());
+                    }
                 }
                 changes.catalog(new CatalogChange.Drop(target.get().ident()));
             }
@@ -270,17 +323,25 @@ public final class CollectionWriter {
             Operation operation) {
 
         AtomicReference<CollectionEntry> converted = new AtomicReference<>();
-        var _ = change(namespace, operation, (_, existing, changes) -> {
-            parts.checkDdl(operation, namespace, existing);
-            CollectionEntry entry =
-                    existing.orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
-            entry.checkMayBeCapped();
-            changes.catalog(new CatalogChange.SetOptions(entry.ident(), options.apply(entry)));
-            changes.command(namespace, Optional.of(entry.uuid()), command);
-            converted.set(entry);
-            return true;
-        });
-        parts.capped().trim(converted.get(), operation);
+        Term term = parts.terms().current();
+        try {
+            var _ = change(namespace, operation, (_, existing, changes) -> {
+                parts.checkDdl(operation, namespace, existing);
+                CollectionEntry entry =
+                        existing.orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
+                entry.checkMayBeCapped();
+                changes.catalog(new CatalogChange.SetOptions(entry.ident(), options.apply(entry)));
+                changes.command(namespace, Optional.of(entry.uuid()), command);
+                converted.set(entry);
+                return true;
+            });
+            parts.capped().trim(converted.get(), operation);
+        } catch (CommandException interrupted) {
+            Optional.ofNullable(converted.get())
+                    .ifPresent(entry ->
+                            Cleanup.run(parts, term, cleanup -> parts.capped().trim(entry, cleanup)));
+            throw interrupted;
+        }
     }
 
     /**
@@ -324,6 +385,10 @@ public final class CollectionWriter {
             }
             modification.index().ifPresent(change -> {
                 IndexEntry index = change.which().apply(entry);
+                if (entry.indexes().stream()
+                        .anyMatch(each -> !each.isReady() && each.name().equals(index.name()))) {
+                    entry.checkNoIndexBuild("modify an index of");
+                }
                 IndexDefinition after = change.change().apply(index.definition());
                 if (after.hidden()) {
                     ShardKeyIndexes.checkKept(entry, each -> each.ident() != index.ident());

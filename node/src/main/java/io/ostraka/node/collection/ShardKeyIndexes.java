@@ -16,8 +16,13 @@ public final class ShardKeyIndexes {
 
     public static void checkKept(CollectionEntry entry, Predicate<IndexEntry> stays) {
         if (entry.ownership().isPresent()
-                && entry.indexes().stream().anyMatch(index -> supports(entry.ownership(), index))
-                && entry.indexes().stream().filter(stays).noneMatch(index -> supports(entry.ownership(), index))) {
+                && entry.indexes().stream()
+                        .filter(IndexEntry::isReady)
+                        .anyMatch(index -> supports(entry.ownership(), index))
+                && entry.indexes().stream()
+                        .filter(IndexEntry::isReady)
+                        .filter(stays)
+                        .noneMatch(index -> supports(entry.ownership(), index))) {
             throw CANNOT_DROP_SHARD_KEY_INDEX.because(
                     "Cannot drop the only compatible index for this collection's shard key");
         }

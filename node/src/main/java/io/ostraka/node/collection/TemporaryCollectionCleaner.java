@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Drops the temporary {@code $out} collections of earlier terms when a member becomes primary. A router's pipeline
- * that still writes to one fails with an error.
+ * that still writes to one fails with an error. The config servers drop those that they track.
  */
 @NullMarked
 public final class TemporaryCollectionCleaner {
@@ -32,7 +32,9 @@ public final class TemporaryCollectionCleaner {
         try {
             Term term = parts.terms().current();
             for (CollectionEntry entry : parts.views().catalog().all()) {
-                boolean left = OutCollection.isOne(entry.namespace()) && entry.ident() <= term.firstIdent();
+                boolean left = OutCollection.isOne(entry.namespace())
+                        && entry.ident() <= term.firstIdent()
+                        && entry.ownership().isEmpty();
                 if (left && new CollectionWriter(parts).drop(entry.namespace(), operation)) {
                     LogEvent.log(
                             LOG.atInfo(),

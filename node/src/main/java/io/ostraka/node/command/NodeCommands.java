@@ -209,7 +209,6 @@ public final class NodeCommands {
                 member.views(),
                 member.collections(),
                 member::context,
-                member.settings().clock(),
                 member.settings().ids(),
                 create,
                 insert,
@@ -221,11 +220,7 @@ public final class NodeCommands {
         all.addAll(List.of(
                 aggregate,
                 new BulkWriteCommand(insert, update, delete, parts.cursors()),
-                new CloneCollectionAsCappedCommand(
-                        reading,
-                        member.collections(),
-                        member::inserter,
-                        member.settings().clock()),
+                new CloneCollectionAsCappedCommand(reading, member.collections(), member::inserter),
                 new CollModCommand(reading, member.views(), member.settings().guard(), member.collections()),
                 new CompactCommand(reading, member.views(), member.engine()),
                 new DbHashCommand(

@@ -173,7 +173,7 @@ public final class Inserter {
         private static void checkImplicitCreate(Namespace namespace) {
             if (OutCollection.isOne(namespace)) {
                 throw NAMESPACE_NOT_FOUND.because(
-                        "The temporary $out collection %s was dropped after a failover. Run the pipeline again.",
+                        "The temporary collection %s was dropped by a failover or another command. Run the operation again.",
                         namespace);
             }
         }

@@ -7,13 +7,13 @@ import static io.ostraka.core.error.ErrorCode.INDEX_OPTIONS_CONFLICT;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
-import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.collection.Cleanup;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.collection.ShardKeyIndexes;
 import io.ostraka.node.view.StoredFormat;
@@ -22,7 +22,6 @@ import io.ostraka.node.view.Views;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.Term;
-import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
@@ -30,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -50,9 +50,6 @@ public final class IndexWriter {
         this.parts = parts;
     }
 
-    /** The idents of the indexes that this operation builds, and of those that it awaits from other builds. */
-    private record Begun(List<Integer> own, List<Integer> others) {}
-
     /**
      * Builds the missing indexes outside any transaction. Waits for a concurrent build of the same index, and builds
      * it if that aborts. After IndexOptionsConflict, IndexKeySpecsConflict or DuplicateKey, none of the new indexes
@@ -67,11 +64,11 @@ public final class IndexWriter {
             createdCollection = new CollectionWriter(parts).createImplicitly(namespace, operation);
         }
         int before = parts.views().catalog().get(namespace).indexes().size();
-        Begun begun;
+        List<Integer> others = new ArrayList<>();
         do {
-            begun = begin(namespace, definitions, operation);
-            buildAll(namespace, begun.own(), operation);
-        } while (!areReady(namespace, begun.others(), operation));
+            others.clear();
+            buildAll(namespace, own -> begin(namespace, definitions, own, others, operation), operation);
+        } while (!areReady(namespace, others, operation));
         return new Created(
                 before, parts.views().catalog().get(namespace).indexes().size(), createdCollection);
     }
@@ -87,9 +84,32 @@ public final class IndexWriter {
         return harmless ? ReservedCollections.Access.MAINTAIN : ReservedCollections.Access.ALTER;
     }
 
-    private void buildAll(Namespace namespace, List<Integer> building, Operation operation) {
+    /** Builds a replacement beside each secondary index. The originals stay in use until all are ready. */
+    public void rebuild(Namespace namespace, Operation operation) {
+        buildAll(
+                namespace,
+                own -> new CollectionWriter(parts).change(namespace, operation, (term, existing, changes) -> {
+                    parts.checkDdl(operation, namespace, existing, ReservedCollections.Access.MAINTAIN);
+                    CollectionEntry entry = present(existing, namespace);
+                    entry.checkNoIndexBuild("rebuild the indexes of");
+                    for (IndexEntry index :
+                            entry.indexes().subList(1, entry.indexes().size())) {
+                        own.add(term.nextIdent());
+                        changes.catalog(new CatalogChange.PutIndex(
+                                entry.ident(),
+                                new IndexEntry(own.getLast(), index.definition(), IndexEntry.State.BUILDING, 0)));
+                    }
+                    return true;
+                }),
+                operation);
+    }
+
+    /** Runs a build. {@code start} lists the new indexes before it proposes them, because it can fail after they commit. */
+    private void buildAll(Namespace namespace, Consumer<List<Integer>> start, Operation operation) {
         Term term = parts.terms().current();
+        List<Integer> building = new ArrayList<>();
         try {
+            start.accept(building);
             if (!building.isEmpty()) {
                 parts.proposer().checkDisk();
             }
@@ -98,7 +118,7 @@ public final class IndexWriter {
             }
             finish(namespace, building, operation);
         } catch (RuntimeException | OutOfMemoryError failed) {
-            abandon(namespace, building, term, failed);
+            abandon(namespace, building, term);
             throw failed;
         }
     }
@@ -121,11 +141,15 @@ public final class IndexWriter {
         }
     }
 
-    private Begun begin(Namespace namespace, List<IndexDefinition> definitions, Operation operation) {
-        List<Integer> building = new ArrayList<>();
-        List<Integer> others = new ArrayList<>();
+    /** Adds the missing indexes to {@code building}, and those that other operations are building to {@code others}. */
+    private void begin(
+            Namespace namespace,
+            List<IndexDefinition> definitions,
+            List<Integer> building,
+            List<Integer> others,
+            Operation operation) {
         if (new CollectionWriter(parts).alreadySatisfies(namespace, entry -> hasAll(entry, definitions), operation)) {
-            return new Begun(building, others);
+            return;
         }
         var _ = new CollectionWriter(parts).change(namespace, operation, (term, existing, changes) -> {
             parts.checkDdl(operation, namespace, existing, access(definitions));
@@ -159,7 +183,6 @@ public final class IndexWriter {
             }
             return true;
         });
-        return new Begun(building, others);
     }
 
     private static boolean hasAll(CollectionEntry entry, List<IndexDefinition> definitions) {
@@ -232,7 +255,7 @@ public final class IndexWriter {
                         build(entry.namespace(), index.ident(), operation);
                         finish(entry.namespace(), List.of(index.ident()), operation);
                     } catch (io.ostraka.core.error.CommandException | OutOfMemoryError failed) {
-                        abandon(entry.namespace(), List.of(index.ident()), term, failed);
+                        abandon(entry.namespace(), List.of(index.ident()), term);
                     }
                 }
             }
@@ -264,6 +287,8 @@ public final class IndexWriter {
         var _ = new CollectionWriter(parts).change(namespace, operation, (_, _, changes) -> {
             CollectionEntry entry = target(parts.views().catalog(), namespace);
             for (int ident : idents) {
+                replacedBy(entry, find(entry, ident))
+                        .ifPresent(old -> changes.catalog(new CatalogChange.DropIndex(entry.ident(), old.ident())));
                 changes.catalog(new CatalogChange.PutIndex(
                         entry.ident(), find(entry, ident).with(IndexEntry.State.READY)));
             }
@@ -271,25 +296,39 @@ public final class IndexWriter {
         });
     }
 
-    /**
-     * Drops unfinished indexes in a new operation, because the original may have been killed. If that fails, the next
-     * primary resumes the builds.
-     */
-    private void abandon(Namespace namespace, List<Integer> idents, Term term, Throwable because) {
+    /** Returns the original of an index that {@link #rebuild} is building. */
+    private static Optional<IndexEntry> replacedBy(CollectionEntry entry, IndexEntry index) {
+        return entry.index(index.name()).filter(first -> first.ident() != index.ident());
+    }
+
+    /** Drops unfinished indexes. After a step-down, the next primary resumes their builds instead. */
+    private void abandon(Namespace namespace, List<Integer> idents, Term term) {
         if (idents.isEmpty()) {
             return;
         }
-        try {
-            if (parts.terms().current().equals(term)) {
-                Deadline soon = Deadline.in(parts.clock(), WriteLimits.CLEAN_UP_MILLIS);
-                dropIf(
-                        namespace,
-                        index -> idents.contains(index.ident()),
-                        false,
-                        Operation.ofProcess("dropIndexes", namespace.database(), soon));
-            }
-        } catch (RuntimeException e) {
-            because.addSuppressed(e);
+        Cleanup.run(
+                parts,
+                term,
+                cleanup -> new CollectionWriter(parts).change(namespace, cleanup, (now, existing, changes) -> {
+                    existing.filter(_ -> now.equals(term))
+                            .ifPresent(entry -> entry.indexes().stream()
+                                    .filter(index -> !index.isReady() && idents.contains(index.ident()))
+                                    .forEach(index -> addDrop(entry, index, changes)));
+                    return true;
+                }));
+    }
+
+    private static void addDrop(CollectionEntry entry, IndexEntry index, ChangeList changes) {
+        changes.catalog(new CatalogChange.DropIndex(entry.ident(), index.ident()));
+        if (replacedBy(entry, index).isEmpty()) {
+            changes.command(
+                    entry.namespace(),
+                    Optional.of(entry.uuid()),
+                    new BsonDocument(
+                                    "dropIndexes",
+                                    new BsonString(entry.namespace().collection()))
+                            .append("index", new BsonString(index.name()))
+                            .append("spec", index.definition().toDocument().toBson()));
         }
     }
 
@@ -307,15 +346,7 @@ public final class IndexWriter {
             for (IndexEntry index : entry.indexes()) {
                 if (which.test(index)) {
                     dropped[0]++;
-                    changes.catalog(new CatalogChange.DropIndex(entry.ident(), index.ident()));
-                    changes.command(
-                            namespace,
-                            Optional.of(entry.uuid()),
-                            new BsonDocument("dropIndexes", new BsonString(namespace.collection()))
-                                    .append("index", new BsonString(index.name()))
-                                    .append(
-                                            "spec",
-                                            index.definition().toDocument().toBson()));
+                    addDrop(entry, index, changes);
                 }
             }
             return true;

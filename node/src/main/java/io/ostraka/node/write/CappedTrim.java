@@ -3,6 +3,7 @@ package io.ostraka.node.write;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.lock.LockSet;
@@ -25,11 +26,16 @@ public final class CappedTrim {
     /** Brings a collection within its bounds. */
     public void trim(CollectionEntry collection, Operation operation) {
         boolean more = true;
+        Namespace name = collection.namespace();
         while (more) {
-            LockSet locks = parts.terms().current().locks().begin().collection(collection.namespace(), true, operation);
+            LockSet locks = parts.terms().current().locks().begin().collection(name, true, operation);
             boolean proposed = false;
             try (View view = parts.views().open()) {
                 Optional<CollectionEntry> now = view.catalog().byIdent(collection.ident());
+                if (now.isPresent() && !now.get().namespace().equals(name)) {
+                    name = now.get().namespace(); // It was renamed, so the lock does not cover it.
+                    continue;
+                }
                 ChangeList changes = parts.changes();
                 more = now.isPresent() && evict(view, now.get(), 0, 0, changes);
                 proposed = true;

@@ -10,8 +10,6 @@ public final class WriteLimits {
     public static final int PROPOSAL_DOCUMENTS = 1_000;
     /** Documents a background task writes at once. */
     public static final int BACKGROUND_DOCUMENTS = 100;
-    /** How long it may take to drop the half-built indexes of a command that was killed; nobody waits for it. */
-    public static final long CLEAN_UP_MILLIS = 30_000;
 
     /** Bytes a transaction may change, which are one proposal in the end. */
     static final long TRANSACTION_BYTES = 48L << 20;

@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.location;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class OutCollection {
     private static final String PREFIX = "tmp.agg_out.";
+    private static final Pattern NAME =
+            Pattern.compile(Pattern.quote(PREFIX) + "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
     /** The timeout for dropping the collection after a failure. */
     public static final long CLEAN_UP_MILLIS = 30_000;
@@ -29,7 +32,8 @@ public final class OutCollection {
 
     /** Whether a collection is temporary, and so must never be created implicitly. */
     public static boolean isOne(Namespace namespace) {
-        return namespace.collection().startsWith(PREFIX);
+        return namespace.collection().startsWith(PREFIX)
+                && NAME.matcher(namespace.collection()).matches();
     }
 
     /** Returns the {@code create} command for a new time series target. */

@@ -39,4 +39,9 @@ public interface OutputDestination {
 
     /** Whether a unique index without a partial filter has exactly these fields. */
     boolean hasUniqueIndex(Namespace target, Set<FieldPath> fields, Operation operation);
+
+    /** Runs the work that creates a temporary collection and renames or drops it. */
+    default void withTemporary(Namespace temporary, Runnable work) {
+        work.run();
+    }
 }

@@ -7,10 +7,12 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Effect;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.NamespaceKind;
 import io.ostraka.core.time.Ids;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
@@ -54,21 +56,32 @@ public final class OutputWriter {
 
     private void out(Stage.Out out, Namespace target, DocumentStream documents) {
         MergeStatements.checkTarget(out, target.database());
+        checkNotReserved("$out", 17385, target);
         operation.client().permit().check(target);
         Namespace temporary = OutCollection.beside(target, ids.uuid());
         operation.client().permit().extendTo(temporary);
-        create(temporary, target, out.timeseries());
+        destination.withTemporary(temporary, () -> fillAndReplace(out, temporary, target, documents));
+    }
+
+    private void fillAndReplace(Stage.Out out, Namespace temporary, Namespace target, DocumentStream documents) {
         try {
+            create(temporary, target, out.timeseries());
             forEachBatch(documents, batch -> insert(temporary, batch));
             operation.writes().effects().add(new Effect("replaceCollection", target.toString(), ""));
             destination.replace(temporary, target, operation);
-        } catch (RuntimeException failed) {
+        } catch (RuntimeException | StackOverflowError failed) {
             try {
                 destination.discard(temporary);
             } catch (CommandException e) {
                 failed.addSuppressed(e);
             }
             throw failed;
+        }
+    }
+
+    private static void checkNotReserved(String stage, int code, Namespace target) {
+        if (NamespaceKind.of(target) != NamespaceKind.ORDINARY) {
+            throw ErrorCode.location(code, "Cannot %s to special collection: %s", stage, target);
         }
     }
 
@@ -87,6 +100,7 @@ public final class OutputWriter {
 
     private void merge(Stage.Merge merge, Namespace target, DocumentStream documents, RunContext context) {
         MergeStatements.checkTarget(merge, target.database());
+        checkNotReserved("$merge", 31319, target);
         operation.client().permit().check(target);
         MergeStatements statements = new MergeStatements(merge, onFields(merge, target), context, ids::documentId);
         forEachBatch(documents, batch -> {

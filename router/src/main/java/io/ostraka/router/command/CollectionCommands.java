@@ -85,6 +85,12 @@ final class CollectionCommands {
                         "%s is not supported for %s: the collection is sharded or was moved with moveCollection",
                         operation.command(), namespace);
             }
+            Namespace to = new Namespace(request.database(), request.to());
+            if (!to.equals(namespace)
+                    && services.cache().latest(to, operation).table().isPresent()) {
+                throw ErrorCode.NAMESPACE_EXISTS.because(
+                        "cloneCollectionAsCapped failed - destination collection %s already exists", to);
+            }
             return toPrimary(routing, operation);
         });
     }

@@ -64,6 +64,11 @@ final class OutputOnCluster implements OutputDestination {
         var _ = collections.drop(temporary, cleanUp(temporary));
     }
 
+    @Override
+    public void withTemporary(Namespace temporary, Runnable work) {
+        new TemporaryCollectionLease(services, temporary).hold(work);
+    }
+
     private Operation cleanUp(Namespace temporary) {
         RawDocument body = new RawBuilder().put("drop", temporary.collection()).build();
         return new Operation(

@@ -3,6 +3,7 @@ package io.ostraka.sharding.catalog;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.STALE_EPOCH;
 
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
@@ -71,6 +72,10 @@ public final class ChunkSplits {
     }
 
     private List<ChunkRow> commit(CollectionPlacement placement, ChunkRow old, List<BsonDocument> points) {
+        if (placement.row().isUnsplittable()) {
+            throw ErrorCode.NAMESPACE_NOT_SHARDED.because(
+                    "Cannot split '%s': it is not sharded", placement.row().namespace());
+        }
         ShardKey key = placement.row().key();
         List<ChunkRow> parts = new ArrayList<>();
         BsonDocument from = old.min();

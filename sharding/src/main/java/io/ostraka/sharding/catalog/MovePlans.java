@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.NO_SUCH_KEY;
 import static io.ostraka.core.error.ErrorCode.RESHARD_COLLECTION_IN_PROGRESS;
 
 import io.ostraka.core.check.Check;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
@@ -100,6 +101,15 @@ public final class MovePlans {
                         throw CONFLICTING_OPERATION_IN_PROGRESS.because(
                                 "Migrations of '%s' are disabled. Enable them with sh.enableMigrations(\"%s\").",
                                 namespace, namespace);
+                    }
+                    boolean whole = Arrays.equals(
+                                    key.encodeBound(min),
+                                    rows.getFirst().range().min())
+                            && Arrays.equals(
+                                    key.encodeBound(max), rows.getLast().range().max());
+                    if (!whole && placement.row().isUnsplittable()) {
+                        throw ErrorCode.NAMESPACE_NOT_SHARDED.because(
+                                "Cannot move a part of '%s': it is not sharded. Use moveCollection.", namespace);
                     }
                     ShapeChanges.refuseDuring(catalog.store(), namespace);
                     for (MovePlan plan : all()) {

@@ -34,6 +34,7 @@ import io.ostraka.sharding.config.collections.CollectionDdlCommands;
 import io.ostraka.sharding.config.collections.RefineCommand;
 import io.ostraka.sharding.config.collections.SetShardKeyCommand;
 import io.ostraka.sharding.config.collections.ShardCollectionCommand;
+import io.ostraka.sharding.config.collections.TemporaryCollectionLeases;
 import io.ostraka.sharding.config.consistency.CheckMetadataCommand;
 import io.ostraka.sharding.config.consistency.IndexConsistencyChecker;
 import io.ostraka.sharding.config.databases.MovePrimaryCommand;
@@ -106,6 +107,7 @@ public final class ConfigServer implements AutoCloseable {
     private final AutoMerger merger;
     private final TransitionCounters transitions = new TransitionCounters();
     private final IndexConsistencyChecker indexLooks;
+    private final TemporaryCollectionLeases leases;
     private volatile ObjectId clusterId;
 
     private ConfigServer(Parts parts) {
@@ -154,6 +156,7 @@ public final class ConfigServer implements AutoCloseable {
         moves = new ChunkMigrations(services, zones);
         merger = new AutoMerger(services, zones, parts.balancer());
         indexLooks = new IndexConsistencyChecker(services, parts.balancer().indexLooks(), untilClosed);
+        leases = new TemporaryCollectionLeases(services, untilClosed);
         Defragmenter defragmenter = new Defragmenter(
                 services, zones, merger, () -> untilClosed.task("defragmentation", Deadline.never(parts.clock())));
         balancer = new Balancer(services, moves, defragmenter, parts.balancer());
@@ -177,6 +180,7 @@ public final class ConfigServer implements AutoCloseable {
         server.services.moves().resume();
         server.balancer.start();
         server.merger.start();
+        server.leases.start();
         server.indexLooks.start();
         server.threads.execute(server::tellShards);
         return server;
@@ -281,7 +285,8 @@ public final class ConfigServer implements AutoCloseable {
         all.addAll(new ChunkCommitCommands(services, moves).all());
         all.addAll(ChunkQueries.commands(services));
         all.addAll(new ChunkCommands(services, moves).all());
-        all.addAll(new CollectionDdlCommands(services).all());
+        all.addAll(new CollectionDdlCommands(services, untilClosed).all());
+        all.add(leases.command());
         all.addAll(new BalancerCommands(services, balancer, moves).all());
         ZoneCommands ranges = new ZoneCommands(services, zones, balancer::wake);
         all.addAll(ranges.all());
@@ -312,6 +317,7 @@ public final class ConfigServer implements AutoCloseable {
         services.moves().close();
         services.driver().close();
         merger.close();
+        leases.close();
         indexLooks.close();
         threads.shutdownNow();
     }

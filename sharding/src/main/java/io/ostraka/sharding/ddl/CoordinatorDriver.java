@@ -80,6 +80,7 @@ public final class CoordinatorDriver implements AutoCloseable {
     private final DdlLocks locks = new DdlLocks();
     private final CopyCounters copies = new CopyCounters();
     private final Map<BsonDocument, Running> running = new ConcurrentHashMap<>();
+    private final Map<BsonDocument, CompletableFuture<BsonDocument>> sequences = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     private volatile Jobs jobs = (_, _, _, _) -> {
@@ -158,6 +159,15 @@ public final class CoordinatorDriver implements AutoCloseable {
         } finally {
             locks.release(all);
         }
+    }
+
+    /** Runs a sequence of coordinators that continues after its caller's deadline. An identical running request is joined. */
+    public BsonDocument runSequence(BsonDocument request, Supplier<BsonDocument> steps, Deadline deadline) {
+        CompletableFuture<BsonDocument> result = sequences.compute(
+                request,
+                (_, same) -> same != null && !same.isDone() ? same : CompletableFuture.supplyAsync(steps, threads));
+        var _ = result.whenComplete((_, _) -> sequences.remove(request, result));
+        return await(result, deadline);
     }
 
     /** A finished operation stays registered briefly after its reply. It must not be joined or block the next request. */

@@ -20,6 +20,7 @@ import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.view.View;
@@ -51,12 +52,13 @@ public final class CollectionPreparation {
     /** How often a preparation begins again because the collection is another one by then. */
     private static final int BEGINNINGS = 20;
 
-    /** What a step says when the collection it began with is gone. */
+    /** What a step says when the collection it began with is gone or has changed. */
     private static final Set<ErrorCode> GONE = Set.of(
             NAMESPACE_NOT_FOUND,
             NAMESPACE_EXISTS,
             ErrorCode.COLLECTION_UUID_MISMATCH,
             ErrorCode.INDEX_BUILD_ABORTED,
+            ErrorCode.BACKGROUND_OPERATION_IN_PROGRESS_FOR_NAMESPACE,
             ErrorCode.INDEX_NOT_FOUND);
 
     private final Views views;
@@ -142,6 +144,7 @@ public final class CollectionPreparation {
 
     private BsonDocument once(SupportingIndex index, boolean unsplittable, long request, Operation operation) {
         Namespace namespace = index.namespace();
+        awaitIndexBuilds(namespace, operation);
         Optional<CollectionEntry> existing = views.catalog().find(namespace);
         existing.ifPresent(entry -> {
             entry.checkIsCollection();
@@ -165,6 +168,19 @@ public final class CollectionPreparation {
                 .append("options", entry.options())
                 .append("indexes", indexes)
                 .append("empty", BsonBoolean.valueOf(isEmpty(namespace)));
+    }
+
+    /** Migrations copy only finished indexes, and no coordinator knows of a build on an untracked collection. */
+    private void awaitIndexBuilds(Namespace namespace, Operation operation) {
+        while (true) {
+            long seen = views.progress().catalogChanges();
+            if (views.catalog().find(namespace).stream()
+                    .flatMap(entry -> entry.indexes().stream())
+                    .allMatch(IndexEntry::isReady)) {
+                return;
+            }
+            var _ = operation.await(views.progress().catalogChangeAfter(seen));
+        }
     }
 
     /** Makes the index that a key with defaults needs, where it is missing; what the collection needs else is not looked at. */
@@ -252,6 +268,7 @@ public final class CollectionPreparation {
                     .find(namespace)
                     .filter(found -> found.uuid().equals(uuid))
                     .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("'%s' was dropped during the operation", namespace));
+            entry.checkNoIndexBuild("shard or move");
             boolean empty = evaluation.view().totals(entry).documents() == 0;
             if (!index.missing(Optional.of(entry), empty).isEmpty()) {
                 throw ErrorCode.INDEX_NOT_FOUND.because("the index for the shard key was dropped during the operation");

@@ -8,11 +8,8 @@ import io.ostraka.command.request.Bypass;
 import io.ostraka.command.request.CappedRequest;
 import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.error.CommandException;
-import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.command.support.SnapshotOpener;
@@ -20,10 +17,8 @@ import io.ostraka.node.crud.Inserter;
 import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.write.InsertOutcome;
 import io.ostraka.query.execute.Source;
-import io.ostraka.query.output.OutCollection;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import org.bson.BsonDocument;
@@ -33,7 +28,7 @@ import org.bson.BsonDocument;
  *
  * <pre>{ cloneCollectionAsCapped: name, toCollection: other, size: bytes }  →  { }</pre>
  *
- * Indexes are not copied. A failed copy is dropped.
+ * Indexes are not copied. The copy appears only when it is complete.
  */
 public final class CloneCollectionAsCappedCommand extends DeclaredCommand<CappedRequest> {
     /** The batch limits for writing. */
@@ -43,19 +38,15 @@ public final class CloneCollectionAsCappedCommand extends DeclaredCommand<Capped
 
     private final CollectionWriter collectionWriter;
     private final Function<Bypass, Inserter> inserters;
-    private final Clock clock;
+
     private final SnapshotOpener reading;
 
     public CloneCollectionAsCappedCommand(
-            SnapshotOpener reading,
-            CollectionWriter collectionWriter,
-            Function<Bypass, Inserter> inserters,
-            Clock clock) {
+            SnapshotOpener reading, CollectionWriter collectionWriter, Function<Bypass, Inserter> inserters) {
         super(CatalogSpecs.CLONE_COLLECTION_AS_CAPPED);
         this.reading = reading;
         this.collectionWriter = collectionWriter;
         this.inserters = inserters;
-        this.clock = clock;
     }
 
     @Override
@@ -70,25 +61,15 @@ public final class CloneCollectionAsCappedCommand extends DeclaredCommand<Capped
                     .orElseThrow(() -> NAMESPACE_NOT_FOUND.because(
                             "cloneCollectionAsCapped: source collection %s does not exist", from));
             source.checkMayBeCapped();
-            create(source, to, request.size(), operation);
-            try {
-                copy(opened, source, to, request.size(), operation);
-            } catch (RuntimeException failed) {
-                drop(to, failed);
-                throw failed;
+            if (opened.view().find(to).isPresent()) {
+                throw NAMESPACE_EXISTS.because(
+                        "cloneCollectionAsCapped failed - destination collection %s already exists", to);
             }
+            BsonDocument options = CappedBounds.capped(source.options(), request.size());
+            collectionWriter.createFilled(
+                    to, options, temporary -> copy(opened, source, temporary, request.size(), operation), operation);
         }
         return RawDocument.EMPTY;
-    }
-
-    private void create(CollectionEntry source, Namespace to, long size, Operation operation) {
-        BsonDocument options = CappedBounds.capped(source.options(), size);
-        boolean made = collectionWriter.create(
-                to, new CollectionWriter.Definition(Optional.empty(), options, List.of(), Optional.empty()), operation);
-        if (!made) {
-            throw NAMESPACE_EXISTS.because(
-                    "cloneCollectionAsCapped failed - destination collection %s already exists", to);
-        }
     }
 
     private void copy(
@@ -120,16 +101,6 @@ public final class CloneCollectionAsCappedCommand extends DeclaredCommand<Capped
         InsertOutcome outcome = inserter.insert(to, batch, true, operation);
         if (!outcome.errors().isEmpty()) {
             throw outcome.errors().getFirst().error();
-        }
-    }
-
-    /** Uses a new operation, because the original may have been killed. */
-    private void drop(Namespace to, RuntimeException because) {
-        Deadline soon = Deadline.in(clock, OutCollection.CLEAN_UP_MILLIS);
-        try {
-            boolean unused = collectionWriter.drop(to, Operation.ofProcess("drop", "admin", soon));
-        } catch (CommandException e) {
-            because.addSuppressed(e);
         }
     }
 }

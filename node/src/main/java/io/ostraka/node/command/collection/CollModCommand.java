@@ -69,18 +69,21 @@ public final class CollModCommand extends DeclaredCommand<CollModRequest> {
             throw ErrorCode.INVALID_NAMESPACE.because(
                     "Cannot run collMod on %s. Run it on the time series collection.", namespace);
         }
-        if (request.index().filter(CollModRequest.Index::unique).isPresent()) {
-            checkConvertible(namespace, request.index().get(), operation);
-            if (request.dryRun()) {
-                return RawDocument.EMPTY;
-            }
+        Optional<IndexDefinition> checked = request.index()
+                .filter(CollModRequest.Index::unique)
+                .map(index -> checkConvertible(namespace, index, operation));
+        if (checked.isPresent() && request.dryRun()) {
+            return RawDocument.EMPTY;
         }
         CollectionWriter.Modification modification = new CollectionWriter.Modification(
                 entry -> options(request, entry),
                 request.index()
                         .map(change -> new CollectionWriter.IndexChange(
                                 entry -> find(entry, change),
-                                definition -> changed(definition, change),
+                                definition -> {
+                                    checked.ifPresent(scanned -> checkNotModified(scanned, definition));
+                                    return changed(definition, change);
+                                },
                                 definition -> options(definition, change))));
         Optional<CollectionWriter.ModifiedIndex> modified =
                 collectionWriter.modify(namespace, modification, command(operation), operation);
@@ -89,15 +92,29 @@ public final class CollModCommand extends DeclaredCommand<CollModRequest> {
         return reply.build();
     }
 
-    private void checkConvertible(Namespace namespace, CollModRequest.Index wanted, Operation operation) {
+    /** Compares by identity: an equal definition may have lacked {@code prepareUnique} since the scan. */
+    @SuppressWarnings("ReferenceEquality")
+    private static void checkNotModified(IndexDefinition scanned, IndexDefinition now) {
+        if (scanned != now && !now.unique() && !now.isId()) {
+            throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "collMod cannot make index '%s' unique: it changed during the check for duplicates. Retry.",
+                    now.name());
+        }
+    }
+
+    private IndexDefinition checkConvertible(Namespace namespace, CollModRequest.Index wanted, Operation operation) {
         try (SnapshotOpener.Opened opened = reading.open(operation, namespace)) {
             CollectionEntry entry = opened.view().catalog().get(namespace);
             IndexEntry index = find(entry, wanted);
             if (index.isUnique()) {
-                return;
+                return index.definition();
+            }
+            if (!index.isReady()) {
+                entry.checkNoIndexBuild("modify an index of");
             }
             checkPrepared(index.definition());
             new DuplicateKeyFinder(opened.view(), entry, index, operation).refuse();
+            return index.definition();
         }
     }
 

@@ -40,8 +40,7 @@ public final class DropDatabaseCommand extends DeclaredCommand<String> {
     public RawDocument run(String database, Operation operation) {
         RawBuilder reply = new RawBuilder();
         profiles.databaseDropped(database);
-        if (collectionWriter.dropDatabase(database, operation) > 0) {
-            collectionWriter.databaseDropped(database, operation);
+        if (collectionWriter.dropDatabase(database, true, operation) > 0) {
             reply.put("dropped", database);
         }
         return reply.build();

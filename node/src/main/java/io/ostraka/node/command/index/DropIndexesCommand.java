@@ -58,6 +58,7 @@ public final class DropIndexesCommand extends DeclaredCommand<DropIndexesRequest
         List<String> names = entry.indexes().stream()
                 .filter(index -> index.definition().fields().equals(fields))
                 .map(IndexEntry::name)
+                .distinct()
                 .toList();
         if (names.isEmpty()) {
             throw INDEX_NOT_FOUND.because("can't find index with key: %s", pattern);

@@ -49,15 +49,7 @@ public final class ReIndexCommand extends DeclaredCommand<Namespace> {
                 .find(namespace)
                 .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
         entry.checkIsCollection();
-        for (IndexEntry index : entry.indexes()) {
-            if (!index.definition().isId()) {
-                int before = indexWriter.drop(namespace, List.of(index.name()), operation);
-                IndexWriter.Created made = indexWriter.create(namespace, List.of(index.definition()), operation);
-                if (made.after() != before) {
-                    break; // A concurrent operation has changed the indexes.
-                }
-            }
-        }
+        indexWriter.rebuild(namespace, operation);
         List<IndexEntry> now = views.catalog().get(namespace).indexes();
         RawBuilder reply = new RawBuilder()
                 .put("nIndexesWas", entry.indexes().size())

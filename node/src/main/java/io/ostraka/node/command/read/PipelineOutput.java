@@ -5,11 +5,9 @@ import io.ostraka.command.request.CreateRequest;
 import io.ostraka.command.request.InsertRequest;
 import io.ostraka.command.request.UpdateRequest;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
@@ -21,7 +19,6 @@ import io.ostraka.node.command.write.UpdateCommand;
 import io.ostraka.node.member.QueryContexts;
 import io.ostraka.node.view.Views;
 import io.ostraka.query.index.IndexField;
-import io.ostraka.query.output.OutCollection;
 import io.ostraka.query.output.OutputDestination;
 import io.ostraka.query.output.OutputWriter;
 import io.ostraka.query.run.DocumentStream;
@@ -41,7 +38,7 @@ public final class PipelineOutput implements OutputDestination {
     private final Views views;
     private final CollectionWriter collectionWriter;
     private final QueryContexts contexts;
-    private final Clock clock;
+
     private final Ids ids;
     private final CreateCommand create;
     private final InsertCommand insert;
@@ -51,7 +48,6 @@ public final class PipelineOutput implements OutputDestination {
             Views views,
             CollectionWriter collectionWriter,
             QueryContexts contexts,
-            Clock clock,
             Ids ids,
             CreateCommand create,
             InsertCommand insert,
@@ -59,7 +55,7 @@ public final class PipelineOutput implements OutputDestination {
         this.views = views;
         this.collectionWriter = collectionWriter;
         this.contexts = contexts;
-        this.clock = clock;
+
         this.ids = ids;
         this.create = create;
         this.insert = insert;
@@ -99,8 +95,7 @@ public final class PipelineOutput implements OutputDestination {
 
     @Override
     public void discard(Namespace temporary) {
-        Deadline deadline = Deadline.in(clock, OutCollection.CLEAN_UP_MILLIS);
-        var _ = collectionWriter.drop(temporary, Operation.ofProcess("drop", "admin", deadline));
+        collectionWriter.discard(temporary);
     }
 
     @Override

@@ -72,7 +72,9 @@ public final class ChunkMigrations {
     /** Splits chunks at the edges of zones. */
     public void splitAtZones() {
         for (CollectionRow row : services.catalog().collections(Optional.empty())) {
-            zones.splitAtEdges(row, services.catalog().chunks(row.namespace()));
+            if (!row.isUnsplittable()) {
+                zones.splitAtEdges(row, services.catalog().chunks(row.namespace()));
+            }
         }
     }
 

@@ -1,8 +1,5 @@
 package io.ostraka.sharding.config.collections;
 
-import static io.ostraka.core.error.ErrorCode.COMMAND_FAILED;
-import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
-import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
@@ -25,7 +22,6 @@ import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.DropCollection;
 import io.ostraka.sharding.ddl.DropDatabase;
-import io.ostraka.sharding.ddl.RenameCollection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +29,7 @@ import java.util.UUID;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonObjectId;
 
 /**
  * Drops and renames tracked collections, drops databases and sets collection flags.
@@ -45,9 +42,16 @@ import org.bson.BsonDocument;
  * </pre>
  */
 public final class CollectionDdlCommands {
+    /** The changelog detail that is equal for all drops of one command. The backup tool groups them by it. */
+    public static final String COMMAND_ID = "commandId";
+
     private final ConfigServices services;
 
-    public CollectionDdlCommands(ConfigServices services) {
+    private final Operation background;
+
+    /** Creates the commands; {@code background} is killed at step-down. */
+    public CollectionDdlCommands(ConfigServices services, Operation background) {
+        this.background = background;
         this.services = services;
     }
 
@@ -67,10 +71,14 @@ public final class CollectionDdlCommands {
                                 ClusterDropDatabaseRequest.NAME,
                                 CommandRequirements.Kind.WRITE,
                                 ClusterDropDatabaseRequest::parse)
-                        .handle((request, operation) -> dropDatabase(request.database(), operation)),
+                        .handle((request, operation) -> services.driver()
+                                .runSequence(
+                                        request.toBson(),
+                                        () -> dropDatabase(request.database(), background),
+                                        operation.deadline())),
                 CommandSpec.internal(
                                 ClusterRenameRequest.NAME, CommandRequirements.Kind.WRITE, ClusterRenameRequest::parse)
-                        .handle(this::rename),
+                        .handle(new ClusterRename(services, background)::run),
                 ShardingSpecs.SET_ALLOW_MIGRATIONS
                         .forwarded()
                         .withParser(fields -> new SwitchRequest(
@@ -79,7 +87,7 @@ public final class CollectionDdlCommands {
     }
 
     /** All shards, in an order that ends with the one that tells of the change. */
-    private List<ShardId> shards(ShardId last) {
+    static List<ShardId> shards(ConfigServices services, ShardId last) {
         List<ShardId> shards = new ArrayList<>(
                 services.catalog().shards().stream().map(ShardRow::id).toList());
         shards.remove(last);
@@ -88,7 +96,7 @@ public final class CollectionDdlCommands {
     }
 
     /** A shard that owns some of a tracked collection, and so has it. */
-    private ShardId owner(Namespace namespace) {
+    static ShardId owner(ConfigServices services, Namespace namespace) {
         return services.catalog()
                 .table(namespace)
                 .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Collection '%s' is not sharded", namespace))
@@ -97,7 +105,16 @@ public final class CollectionDdlCommands {
                 .next();
     }
 
-    private boolean drop(Namespace namespace, Optional<UUID> expected, Operation operation) {
+    private BsonDocument newCommand() {
+        return new BsonDocument(COMMAND_ID, new BsonObjectId(services.ids().objectId()));
+    }
+
+    /** Drops a collection; false if it is not tracked. */
+    boolean drop(Namespace namespace, Optional<UUID> expected, Operation operation) {
+        return drop(namespace, expected, newCommand(), operation);
+    }
+
+    private boolean drop(Namespace namespace, Optional<UUID> expected, BsonDocument command, Operation operation) {
         CollectionLookup.checkUuid(services, namespace, expected, operation);
         new ReshardingOperations(services).endBefore(namespace, operation);
         Optional<CollectionRow> row = services.catalog().collection(namespace);
@@ -105,79 +122,31 @@ public final class CollectionDdlCommands {
             return false;
         }
         checkNotReplaced(row.get(), expected);
-        services.log("dropCollection.start", namespace.toString(), new BsonDocument());
+        services.log("dropCollection.start", namespace.toString(), command);
         services.driver()
-                .run(new DropCollection(namespace, row.get().uuid(), shards(owner(namespace))), operation.deadline());
+                .run(
+                        new DropCollection(namespace, row.get().uuid(), shards(services, owner(services, namespace))),
+                        operation.deadline());
         boolean wasCopied = services.catalog()
                 .collection(namespace)
                 .filter(now -> now.formerly().contains(new BsonBinary(row.get().uuid())))
                 .isPresent();
         // A copy that was begun just then has become the collection, which is still there.
-        return !wasCopied || drop(namespace, expected, operation);
+        return !wasCopied || drop(namespace, expected, command, operation);
     }
 
     private BsonDocument dropDatabase(String database, Operation operation) {
+        BsonDocument command = newCommand();
         for (CollectionRow row : services.catalog().collections(Optional.of(database))) {
-            drop(row.namespace(), Optional.empty(), operation);
+            drop(row.namespace(), Optional.empty(), command, operation);
         }
         Optional<DatabaseRow> row = services.catalog().database(database);
         if (row.isEmpty()) {
             return new BsonDocument();
         }
-        services.log("dropDatabase.start", database, new BsonDocument());
-        return services.driver().run(new DropDatabase(database, shards(row.get().primary())), operation.deadline());
-    }
-
-    private BsonDocument rename(ClusterRenameRequest request, Operation operation) {
-        CollectionLookup.checkUuid(services, request.from(), CollectionUuid.of(operation), operation);
-        new ReshardingOperations(services).endBefore(request.from(), operation);
-        Optional<CollectionRow> from = services.catalog().collection(request.from());
-        Optional<CollectionRow> to = services.catalog().collection(request.to());
-        from.ifPresent(row -> checkNotReplaced(row, CollectionUuid.of(operation)));
-        if (from.isEmpty() && to.isEmpty()) {
-            return new BsonDocument("renamed", BsonBoolean.FALSE);
-        }
-        if (request.from().equals(request.to())) {
-            throw ILLEGAL_OPERATION.because("Can't rename a collection to itself");
-        }
-        if (from.isEmpty() && !CollectionLookup.isOnPrimary(services, request.from(), operation)) {
-            throw NAMESPACE_NOT_FOUND.because("Source collection %s does not exist", request.from());
-        }
-        if (!request.dropTarget()
-                && (to.isPresent() || CollectionLookup.isOnPrimary(services, request.to(), operation))) {
-            throw NAMESPACE_EXISTS.because("target namespace exists: %s", request.to());
-        }
-        if (from.isEmpty()) {
-            boolean ignored = drop(request.to(), Optional.empty(), operation);
-            return new BsonDocument("renamed", BsonBoolean.FALSE);
-        }
-        if (!request.from().database().equals(request.to().database())) {
-            throw COMMAND_FAILED.because("A sharded collection can only be renamed within its database");
-        }
-        if (to.isPresent()) {
-            new ReshardingOperations(services).endBefore(request.to(), operation);
-        }
-        Optional<RenameCollection.Reservation> reservation = request.dropTarget()
-                ? Optional.empty()
-                : Optional.of(new RenameCollection.Reservation(
-                        services.catalog()
-                                .database(request.to().database())
-                                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because(
-                                        "Source collection %s does not exist", request.from()))
-                                .primary(),
-                        services.ids().uuid(),
-                        from.get().key().toBson()));
-        services.driver()
-                .run(
-                        new RenameCollection(
-                                request.from(),
-                                request.to(),
-                                from.get().uuid(),
-                                shards(owner(request.from())),
-                                reservation,
-                                to.map(CollectionRow::uuid)),
-                        operation.deadline());
-        return new BsonDocument("renamed", BsonBoolean.TRUE);
+        services.log("dropDatabase.start", database, command);
+        return services.driver()
+                .run(new DropDatabase(database, shards(services, row.get().primary())), operation.deadline());
     }
 
     private BsonDocument allowMigrations(SwitchRequest request, Operation operation) {
@@ -190,7 +159,7 @@ public final class CollectionDdlCommands {
     }
 
     /** Checks the catalog entry that the coordinator will act on, which may be newer than the one checked first. */
-    private static void checkNotReplaced(CollectionRow row, Optional<UUID> expected) {
+    static void checkNotReplaced(CollectionRow row, Optional<UUID> expected) {
         if (expected.isPresent() && !expected.get().equals(row.uuid())) {
             throw CollectionUuid.mismatch(row.namespace(), expected.get(), Optional.empty());
         }

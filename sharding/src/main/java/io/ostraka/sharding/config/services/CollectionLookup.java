@@ -44,6 +44,12 @@ public final class CollectionLookup {
                 .isPresent();
     }
 
+    public static boolean isView(ConfigServices services, Namespace namespace, Operation operation) {
+        BsonDocument filter =
+                new BsonDocument("name", new BsonString(namespace.collection())).append("type", new BsonString("view"));
+        return findOnPrimary(services, namespace.database(), filter, operation).isPresent();
+    }
+
     /** Enforces the {@code collectionUUID} option for a tracked or untracked collection. */
     public static void checkUuid(
             ConfigServices services, Namespace namespace, Optional<UUID> expected, Operation operation) {

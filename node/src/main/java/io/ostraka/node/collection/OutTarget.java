@@ -1,0 +1,40 @@
+package io.ostraka.node.collection;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ListedOptions;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** Keeps {@code $out} from undoing a DDL operation that ran on its target after the pipeline started. */
+@NullMarked
+public final class OutTarget {
+    private OutTarget() {}
+
+    /** Throws CommandFailed unless the temporary collection still has the options and indexes of the target. */
+    static void checkUnchanged(CollectionEntry temporary, CollectionEntry target) {
+        if (!ListedOptions.areEquivalent(temporary.options(), target.options())
+                || !indexes(temporary).equals(indexes(target))) {
+            throw changed(target.namespace());
+        }
+    }
+
+    private static Set<BsonDocument> indexes(CollectionEntry collection) {
+        return collection.indexes().stream()
+                .map(IndexEntry::definition)
+                .filter(index -> !index.isId())
+                .map(index -> index.toDocument().toBson())
+                .collect(Collectors.toSet());
+    }
+
+    public static CommandException changed(Namespace target) {
+        return ErrorCode.COMMAND_FAILED.because(
+                "$out cannot replace %s: its options or indexes changed during processing. Run the pipeline again.",
+                target);
+    }
+}

@@ -1,0 +1,185 @@
+package io.ostraka.sharding.config.collections;
+
+import io.ostraka.command.request.CatalogRequests.ClusterRenameRequest;
+import io.ostraka.command.request.CollectionUuid;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.NamespaceKind;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.node.catalog.ListedOptions;
+import io.ostraka.node.collection.OutTarget;
+import io.ostraka.query.output.OutCollection;
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.config.resharding.MoveCollectionCommands;
+import io.ostraka.sharding.config.resharding.ReshardingOperations;
+import io.ostraka.sharding.config.services.CollectionLookup;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.ddl.RenameCollection;
+import io.ostraka.sharding.ddl.UntrackCollection;
+import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Renames a collection if the source or the target is tracked. The target is dropped only by the rename's own commit. */
+@NullMarked
+final class ClusterRename {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterRename.class);
+
+    private final ConfigServices services;
+    private final Operation background;
+
+    ClusterRename(ConfigServices services, Operation background) {
+        this.services = services;
+        this.background = background;
+    }
+
+    /** Replies with {@code renamed: false} if neither collection is tracked, which leaves the rename to the primary shard. */
+    BsonDocument run(ClusterRenameRequest request, Operation operation) {
+        Optional<UUID> expected = CollectionUuid.of(operation);
+        CollectionLookup.checkUuid(services, request.from(), expected, operation);
+        boolean tracked = isTracked(request.from());
+        if (!tracked && !isTracked(request.to())) {
+            return new BsonDocument("renamed", BsonBoolean.FALSE);
+        }
+        check(request, tracked, operation);
+        return tracked
+                ? rename(request, expected, operation)
+                : services.driver()
+                        .runSequence(request.toBson(), () -> trackAndRename(request, expected), operation.deadline());
+    }
+
+    private void check(ClusterRenameRequest request, boolean tracked, Operation operation) {
+        Namespace from = request.from();
+        Namespace to = request.to();
+        if (from.equals(to)) {
+            throw ErrorCode.ILLEGAL_OPERATION.because("Can't rename a collection to itself");
+        }
+        if (NamespaceKind.of(to) != NamespaceKind.ORDINARY) {
+            throw ErrorCode.ILLEGAL_OPERATION.because(
+                    "Cannot rename %s to %s: the namespace is reserved for the server", from, to);
+        }
+        if (!tracked && !CollectionLookup.isOnPrimary(services, from, operation)) {
+            throw missing(from);
+        }
+        if (!request.dropTarget() && (isTracked(to) || CollectionLookup.isOnPrimary(services, to, operation))) {
+            throw ErrorCode.NAMESPACE_EXISTS.because("target namespace exists: %s", to);
+        }
+        if (tracked && !from.database().equals(to.database())) {
+            throw ErrorCode.COMMAND_FAILED.because("A sharded collection can only be renamed within its database");
+        }
+        if (!primary(from).equals(primary(to))) {
+            throw ErrorCode.COMMAND_FAILED.because(
+                    "Source and destination collections must be on same shard: %s is on %s, %s on %s",
+                    from.database(), primary(from), to.database(), primary(to));
+        }
+        for (Namespace name : List.of(from, to)) {
+            if (!isTracked(name) && CollectionLookup.isView(services, name, operation)) {
+                throw ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW.because("Namespace %s is a view, not a collection", name);
+            }
+        }
+    }
+
+    /** Tracks the source for the duration of the rename, so that one catalog write replaces the target. */
+    private BsonDocument trackAndRename(ClusterRenameRequest request, Optional<UUID> expected) {
+        ShardId primary = primary(request.from());
+        MoveCollectionCommands.track(services, request.from(), primary, background);
+        UUID uuid = source(request).uuid();
+        Namespace name = request.from();
+        try {
+            BsonDocument reply = rename(request, expected, background);
+            name = request.to();
+            return reply;
+        } finally {
+            try {
+                services.driver().run(new UntrackCollection(name, uuid, primary), background.deadline());
+            } catch (CommandException e) {
+                LOG.debug("{} stays tracked, as after moveCollection: {}", name, e.getMessage());
+            }
+        }
+    }
+
+    private BsonDocument rename(ClusterRenameRequest request, Optional<UUID> expected, Operation operation) {
+        new ReshardingOperations(services).endBefore(request.from(), operation);
+        if (request.dropTarget()) {
+            new ReshardingOperations(services).endBefore(request.to(), operation);
+        }
+        CollectionRow from = source(request);
+        CollectionDdlCommands.checkNotReplaced(from, expected);
+        Optional<CollectionRow> to = services.catalog().collection(request.to()).filter(_ -> request.dropTarget());
+        Optional<RenameCollection.Reservation> reservation = request.dropTarget()
+                ? Optional.empty()
+                : Optional.of(new RenameCollection.Reservation(
+                        primary(request.from()),
+                        services.ids().uuid(),
+                        from.key().toBson()));
+        List<ShardId> shards =
+                CollectionDdlCommands.shards(services, CollectionDdlCommands.owner(services, request.from()));
+        services.driver()
+                .run(
+                        new RenameCollection(
+                                request.from(),
+                                request.to(),
+                                from.uuid(),
+                                shards,
+                                reservation,
+                                to.map(CollectionRow::uuid)),
+                        () -> to.filter(_ -> OutCollection.isOne(request.from()))
+                                .ifPresent(target -> checkOutTarget(from, target, operation)),
+                        operation.deadline());
+        return new BsonDocument("renamed", BsonBoolean.TRUE);
+    }
+
+    /** Rejects an {@code $out} whose target was sharded, indexed or modified after the pipeline started. */
+    private void checkOutTarget(CollectionRow temporary, CollectionRow target, Operation operation) {
+        if (!target.isUnsplittable()) {
+            throw ErrorCode.NAMESPACE_CANNOT_BE_SHARDED.because(
+                    "$out cannot replace %s: it was sharded during processing. Use $merge.", target.namespace());
+        }
+        BsonDocument copied = describe(temporary, operation);
+        BsonDocument now = describe(target, operation);
+        if (!ListedOptions.areEquivalent(copied.getDocument("options"), now.getDocument("options"))
+                || !copied.getArray("indexes").containsAll(now.getArray("indexes"))) {
+            throw OutTarget.changed(target.namespace());
+        }
+    }
+
+    private BsonDocument describe(CollectionRow row, Operation operation) {
+        BsonDocument description = services.shards()
+                .call(
+                        CollectionDdlCommands.owner(services, row.namespace()),
+                        new ShapeRequest(row.namespace(), row.uuid()).toBson(),
+                        operation.deadline())
+                .clone();
+        // The router copies a time series with create, which may spell its bucket limits differently.
+        description.getDocument("options").remove("timeseries");
+        return description;
+    }
+
+    private boolean isTracked(Namespace namespace) {
+        return services.catalog().collection(namespace).isPresent();
+    }
+
+    private CollectionRow source(ClusterRenameRequest request) {
+        return services.catalog().collection(request.from()).orElseThrow(() -> missing(request.from()));
+    }
+
+    private ShardId primary(Namespace namespace) {
+        return services.catalog()
+                .database(namespace.database())
+                .orElseThrow(() -> ErrorCode.NAMESPACE_NOT_FOUND.because(
+                        "Database '%s' was dropped during the operation", namespace.database()))
+                .primary();
+    }
+
+    private static CommandException missing(Namespace source) {
+        return ErrorCode.NAMESPACE_NOT_FOUND.because("Source collection %s does not exist", source);
+    }
+}
