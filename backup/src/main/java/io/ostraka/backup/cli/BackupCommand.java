@@ -8,6 +8,7 @@ import io.ostraka.backup.archive.ArchiveVerifier;
 import io.ostraka.backup.archive.BackupException;
 import io.ostraka.backup.archive.Reporter;
 import io.ostraka.backup.capture.BackupJob;
+import io.ostraka.backup.ddl.DdlHistory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +31,8 @@ import picocli.CommandLine.Option;
         usageHelpWidth = 110,
         customSynopsis = {
             "ostraka backup --uri URI --to DIR [--follow] [OPTION ...]",
-            "       ostraka backup --verify DIR"
+            "       ostraka backup --verify DIR",
+            "       ostraka backup --list-ddl DIR"
         },
         description = "%nTakes an online, incremental backup of a cluster or replica set at one cluster time.%n")
 @NullMarked
@@ -74,14 +76,25 @@ final class BackupCommand implements ToolCommand {
             description = "Check every backup in a directory and list the times it covers.")
     private @Nullable Path verify;
 
+    @Option(
+            names = "--list-ddl",
+            paramLabel = "DIR",
+            description = "List the archived DDL operations, with their times for 'ostraka restore --before'.")
+    private @Nullable Path listDdl;
+
     @Override
     public Optional<String> problem() {
         List<Integer> numbers =
                 Stream.of(interval, keep, maxLag).filter(Objects::nonNull).toList();
-        if (verify != null) {
-            return connection.isEmpty() && to == null && !follow && !networkOnly && numbers.isEmpty()
+        if (verify != null || listDdl != null) {
+            return (verify == null || listDdl == null)
+                            && connection.isEmpty()
+                            && to == null
+                            && !follow
+                            && !networkOnly
+                            && numbers.isEmpty()
                     ? Optional.empty()
-                    : Optional.of("--verify takes no other option");
+                    : Optional.of((verify != null ? "--verify" : "--list-ddl") + " takes no other option");
         }
         if (numbers.stream().anyMatch(number -> number < 1)) {
             return Optional.of("--interval, --keep and --max-lag must be at least 1");
@@ -96,6 +109,10 @@ final class BackupCommand implements ToolCommand {
     public void execute(Reporter reporter, CompletableFuture<?> stop) throws IOException {
         if (verify != null) {
             new ArchiveVerifier(new Archive(verify), reporter).verifyAll();
+            return;
+        }
+        if (listDdl != null) {
+            DdlHistory.list(new Archive(listDdl), reporter);
             return;
         }
         BackupJob.Settings settings = new BackupJob.Settings(

@@ -38,7 +38,8 @@ public final class BackupTool {
         CompletableFuture<Boolean> stop = new CompletableFuture<>();
         CompletableFuture<Integer> exit = new CompletableFuture<>();
         if (arguments[0].equals("backup")
-                && Stream.of(arguments).noneMatch(argument -> argument.startsWith("--verify"))) {
+                && Stream.of(arguments)
+                        .noneMatch(argument -> argument.startsWith("--verify") || argument.startsWith("--list-ddl"))) {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 stop.complete(true);
                 Runtime.getRuntime()

@@ -4,6 +4,7 @@ import io.ostraka.backup.archive.Archive;
 import io.ostraka.backup.archive.Reporter;
 import io.ostraka.backup.archive.TimeRange;
 import io.ostraka.backup.restore.RestoreJob;
+import io.ostraka.backup.restore.RestorePlanner;
 import io.ostraka.backup.restore.RestorePoint;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ import picocli.CommandLine.Option;
         name = "ostraka restore",
         sortOptions = false,
         usageHelpWidth = 110,
-        customSynopsis = "ostraka restore --from DIR [--to DIR] [--time T] [--host SET=HOST:PORT ...]",
+        customSynopsis = "ostraka restore --from DIR [--to DIR] [--time T | --before T] [--host SET=HOST:PORT ...]",
         description = "%nBuilds new data directories from a backup, and prints the commands that start them.%n")
 @NullMarked
 final class RestoreCommand implements ToolCommand {
@@ -42,6 +43,12 @@ final class RestoreCommand implements ToolCommand {
     private @Nullable TimeRange time;
 
     @Option(
+            names = "--before",
+            paramLabel = "T",
+            description = "Stop before the DDL operation with this SECONDS:INCREMENT in 'ostraka backup --list-ddl'.")
+    private @Nullable TimeRange before;
+
+    @Option(
             names = "--host",
             paramLabel = "SET=HOST:PORT",
             description = "The new address of each replica set of a sharded cluster. Not needed for 'ostraka cluster'.")
@@ -52,7 +59,11 @@ final class RestoreCommand implements ToolCommand {
 
     @Override
     public Optional<String> problem() {
-        return !only.isEmpty() && (time == null || !time.first().equals(time.last()) || hosts.isEmpty())
+        if (before != null && (time != null || !before.first().equals(before.last()))) {
+            return Optional.of("--before needs a cluster time as SECONDS:INCREMENT, and excludes --time");
+        }
+        TimeRange given = before != null ? before : time;
+        return !only.isEmpty() && (given == null || !given.first().equals(given.last()) || hosts.isEmpty())
                 ? Optional.of("--only needs the same --host options and --time SECONDS:INCREMENT on every host")
                 : Optional.empty();
     }
@@ -60,6 +71,15 @@ final class RestoreCommand implements ToolCommand {
     @Override
     public void execute(Reporter reporter, CompletableFuture<?> stop) throws IOException {
         Archive archive = new Archive(Objects.requireNonNull(from));
-        new RestoreJob(archive, RestorePoint.select(archive, Optional.ofNullable(time)), hosts, only, reporter).run(to);
+        new RestoreJob(archive, point(archive, reporter), hosts, only, reporter).run(to);
+    }
+
+    private RestorePoint point(Archive archive, Reporter reporter) throws IOException {
+        if (before != null) {
+            return new RestorePlanner(archive, reporter).before(before.first());
+        }
+        return time != null
+                ? new RestorePlanner(archive, reporter).at(time)
+                : RestorePoint.select(archive, Optional.empty());
     }
 }

@@ -20,6 +20,7 @@ import io.ostraka.node.transaction.CommitDecisions;
 import io.ostraka.node.view.View;
 import io.ostraka.server.embedded.RestoredCluster;
 import io.ostraka.server.process.Version;
+import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.storage.DataFolder;
 import io.ostraka.storage.Stamp;
@@ -38,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
@@ -48,6 +50,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class RestoreJob {
     private static final Namespace USERS = new Namespace("admin", "system.users");
+    private static final Namespace COORDINATORS = new Namespace("config", CoordinatorDriver.COORDINATORS);
     private static final String UNFINISHED = "unfinished-restore";
 
     private final Archive archive;
@@ -203,6 +206,12 @@ public final class RestoreJob {
         try (View view = member.views().open()) {
             if (!view.prepared().isEmpty()) {
                 undecided.add(part);
+            }
+            for (BsonDocument coordinator : StoredRows.all(view, COORDINATORS)) {
+                if (manifest.isSharded() && coordinator.get("_id") instanceof BsonDocument id) {
+                    reporter.warn("The restored cluster will resume the DDL operation " + id.toJson()
+                            + ". To exclude it, use --before.");
+                }
             }
             if (!StoredRows.all(view, USERS).isEmpty()) {
                 secured = true;

@@ -1,0 +1,201 @@
+package io.ostraka.acceptance.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoCollection;
+import io.ostraka.acceptance.node.OneNode;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.TestSize;
+import io.ostraka.backup.archive.TimeRange;
+import io.ostraka.core.file.Directories;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.server.embedded.ClusterSettings;
+import io.ostraka.server.embedded.EmbeddedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.ZipInputStream;
+import org.bson.BsonTimestamp;
+import org.bson.Document;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Restores to before DDL operations, from a new archive and from one that release d319adfd wrote. */
+@Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class UndoDdlTest {
+    private static final int DOCUMENTS = 20;
+
+    /** An operation, its line in the list, and the collections that it destroys or renames. */
+    private record Mistake(String database, String command, String listed, List<String> collections) {}
+
+    private static final List<Mistake> MISTAKES = List.of(
+            new Mistake("gone", "{dropDatabase: 1}", "dropDatabase gone", List.of("gone.a", "gone.b", "gone.plain")),
+            new Mistake("shop", "{drop: 'a'}", "drop shop.a", List.of("shop.a")),
+            new Mistake("shop", "{dropIndexes: 'b', index: 'from_1'}", "dropIndexes shop.b from_1", List.of("shop.b")),
+            new Mistake(
+                    "admin",
+                    "{renameCollection: 'shop.c', to: 'shop.d', dropTarget: true}",
+                    "renameCollection shop.c to shop.d, replacing it",
+                    List.of("shop.c", "shop.d")),
+            new Mistake(
+                    "admin",
+                    "{renameCollection: 'shop.plain', to: 'shop.e', dropTarget: true}",
+                    "renameCollection shop.plain to shop.e, replacing it",
+                    List.of("shop.plain", "shop.e")),
+            new Mistake(
+                    "shop",
+                    "{aggregate: 'b', pipeline: [{$out: 'plainOut'}], cursor: {}}",
+                    "$out shop.plainOut",
+                    List.of("shop.plainOut")));
+
+    @TempDir
+    Path directory;
+
+    private boolean sharded = true;
+
+    private Path archive() {
+        return directory.resolve("archive");
+    }
+
+    /** Archives the mistakes, and returns the time of each one's change event. */
+    private List<BsonTimestamp> makeMistakes(String uri) {
+        try (MongoClient client = MongoClients.create(uri)) {
+            for (String name : MISTAKES.stream()
+                    .flatMap(mistake -> mistake.collections.stream())
+                    .toList()) {
+                if (sharded && !name.contains("plain")) {
+                    new Admin(client).run("{shardCollection: '" + name + "', key: {_id: 'hashed'}}");
+                }
+                collection(client, name).createIndex(new Document("from", 1));
+                collection(client, name)
+                        .insertMany(IntStream.range(0, DOCUMENTS)
+                                .mapToObj(i -> new Document("_id", i).append("from", name))
+                                .toList());
+            }
+            try (var _ = ToolRun.follow(uri, archive());
+                    var events = client.watch()
+                            .showExpandedEvents(true)
+                            .maxAwaitTime(50, TimeUnit.MILLISECONDS)
+                            .cursor()) {
+                MISTAKES.forEach(
+                        mistake -> client.getDatabase(mistake.database).runCommand(Document.parse(mistake.command)));
+                return Stream.of("dropDatabase", "drop", "dropIndexes", "rename", "rename", "rename")
+                        .map(type -> Stream.generate(events::next)
+                                .filter(event -> type.equals(event.getOperationTypeString()))
+                                .findFirst()
+                                .orElseThrow()
+                                .getClusterTime())
+                        .toList();
+            }
+        }
+    }
+
+    private static MongoCollection<Document> collection(MongoClient client, String name) {
+        Namespace namespace = Namespace.parse(name);
+        return client.getDatabase(namespace.database()).getCollection(namespace.collection());
+    }
+
+    @Test
+    void aClusterIsRestoredToBeforeEachOperation() throws IOException {
+        List<BsonTimestamp> events;
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2))) {
+            events = makeMistakes(cluster.connectionString());
+        }
+        check(events, 1);
+    }
+
+    @Test
+    void aReplicaSetIsRestoredToBeforeEachOperation() throws IOException {
+        sharded = false;
+        try (OneNode node = new OneNode(directory.resolve("source"))) {
+            check(makeMistakes("mongodb://127.0.0.1:" + node.port()), 0);
+        }
+        assertThat(ToolRun.fails(
+                        "restore", "--from", archive(), "--to", directory.resolve("unused"), "--before", "5:5"))
+                .contains("No DDL operation");
+        assertThat(new ToolRun("restore", "--from", archive(), "--before", "5:5", "--time", "5:5").exitsWith(2))
+                .contains("excludes --time");
+    }
+
+    /** The fixture holds the same mistakes, and their event times in {@code events.txt}. */
+    @Test
+    void anArchiveOfThePreviousReleaseIsRestoredToBeforeEachOperation() throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(UndoDdlTest.class.getResourceAsStream("format5-archive.zip"))) {
+            for (var entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path file = directory.resolve(entry.getName());
+                Files.createDirectories(file.getParent());
+                Files.copy(zip, file);
+            }
+        }
+        check(
+                Files.readAllLines(directory.resolve("events.txt")).stream()
+                        .map(line -> TimeRange.parse(line).first())
+                        .toList(),
+                0);
+    }
+
+    /** Checks the list and restores around each mistake; in the default suite, around {@code sample} only. */
+    private void check(List<BsonTimestamp> events, int sample) throws IOException {
+        List<String> lines = ToolRun.succeeds("backup", "--list-ddl", archive())
+                .lines()
+                .skip(1)
+                .toList();
+        assertThat(lines)
+                .map(line -> line.substring(line.indexOf(')') + 1).strip())
+                .isEqualTo(MISTAKES.stream().map(Mistake::listed).toList());
+        boolean all = TestSize.of(0, 1) == 1;
+        for (int i = 0; i < MISTAKES.size(); i++) {
+            if (all || i == sample) {
+                restore("--time", ToolRun.time(new BsonTimestamp(events.get(i).getValue() - 1)), i);
+            }
+            if (all || (i == sample && !sharded)) {
+                restore("--before", lines.get(i).replaceAll(".*\\((.*)\\).*", "$1"), i);
+                restore("--time", ToolRun.time(events.get(i)), i + 1);
+            }
+        }
+    }
+
+    private void restore(String option, String time, int included) throws IOException {
+        Path target = directory.resolve("restored");
+        ToolRun.succeeds("restore", "--from", archive(), "--to", target, option, time);
+        if (sharded) {
+            try (EmbeddedCluster cluster = EmbeddedCluster.start(
+                            ClusterSettings.DEFAULT.withShards(2).withFolder(target));
+                    MongoClient client = MongoClients.create(cluster.connectionString())) {
+                Awaiting.await(() -> new Admin(client).config("coordinators").countDocuments() == 0);
+                verify(client, included);
+            }
+        } else {
+            try (OneNode node = new OneNode(target.resolve("rs0"));
+                    MongoClient client = node.client()) {
+                verify(client, included);
+            }
+        }
+        Directories.delete(target);
+    }
+
+    private static void verify(MongoClient client, int included) {
+        for (int i = 0; i < MISTAKES.size(); i++) {
+            for (String name : MISTAKES.get(i).collections) {
+                boolean intact = collection(client, name).countDocuments(new Document("from", name)) == DOCUMENTS
+                        && collection(client, name)
+                                .listIndexes()
+                                .map(index -> index.getString("name"))
+                                .into(new ArrayList<>())
+                                .contains("from_1");
+                assertThat(intact)
+                        .as("%s is intact after %d mistakes", name, included)
+                        .isEqualTo(i >= included);
+            }
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package io.ostraka.backup.ddl;
+
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.query.output.OutCollection;
+import io.ostraka.sharding.config.collections.CollectionDdlCommands;
+import io.ostraka.sharding.ddl.ChangeCollection;
+import io.ostraka.sharding.ddl.DropCollection;
+import io.ostraka.sharding.ddl.RenameCollection;
+import io.ostraka.sharding.ddl.UntrackCollection;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** Groups the steps of one continuous log into the operations that clients requested. Single-use. */
+@NullMarked
+final class DdlAssembler {
+    /**
+     * One second of cluster time. Releases before data format 6 did not record which drops were part of a larger command, so a
+     * drop that ended less than this before the command's next step counts as one.
+     */
+    private static final long UNMARKED_GAP = 1L << 32;
+
+    /** An operation whose steps are still being collected. */
+    private static final class Draft {
+        final DdlStep first;
+        final BsonDocument request;
+        final String command;
+        BsonTimestamp start;
+        BsonTimestamp end;
+        boolean startArchived;
+        boolean replaces;
+        Optional<BsonTimestamp> event = Optional.empty();
+        Optional<BsonValue> commandId = Optional.empty();
+
+        Draft(DdlStep first) {
+            this.first = first;
+            start = first.time();
+            end = start;
+            startArchived = first.kind() != DdlStep.Kind.CONTINUED;
+            BsonDocument stored =
+                    first.body().getDocument("request", first.body().getDocument("asked", first.body()));
+            request = stored.getDocument("command", stored);
+            replaces = request.containsKey("replaced") || request.isBinary("dropTarget");
+            command = switch (first.name()) {
+                case DropCollection.TYPE -> "drop";
+                case ChangeCollection.TYPE -> request.getFirstKey();
+                default ->
+                    request.getString("provenance", new BsonString(first.name()))
+                            .getValue();
+            };
+        }
+
+        boolean isCoordinated() {
+            return first.kind() != DdlStep.Kind.EVENT;
+        }
+
+        String target() {
+            return request.get("to") instanceof BsonString to ? to.getValue() : "";
+        }
+
+        boolean dropsWithDatabase(String name, String namespace) {
+            return command.equals("dropDatabase")
+                    && name.equals("drop")
+                    && namespace.startsWith(first.namespace() + ".");
+        }
+    }
+
+    private final Set<Draft> drafts = new LinkedHashSet<>();
+    /** The finished drops, in the order of their end. */
+    private final List<Draft> drops = new ArrayList<>();
+
+    private final Map<String, Draft> running = new LinkedHashMap<>();
+    private final Map<String, BsonDocument> announced = new HashMap<>();
+
+    /** Takes the next step in time order. */
+    void add(DdlStep step) {
+        String key = step.name() + " " + step.namespace();
+        switch (step.kind()) {
+            case ANNOUNCED -> announced.put(key, step.body());
+            case STARTED, CONTINUED ->
+                running.computeIfAbsent(key, _ -> begin(step, Optional.ofNullable(announced.remove(key))));
+            case EVENT -> event(step);
+            case ENDED -> Optional.ofNullable(running.remove(key)).ifPresent(draft -> end(draft, step.time()));
+        }
+    }
+
+    private Draft begin(DdlStep step, Optional<BsonDocument> announcement) {
+        Draft draft = new Draft(step);
+        draft.commandId = announcement.map(details -> details.get(CollectionDdlCommands.COMMAND_ID));
+        if (draft.command.equals("dropDatabase") || draft.command.equals("renameCollection")) {
+            absorbDrops(draft);
+        }
+        drafts.add(draft);
+        return draft;
+    }
+
+    private void absorbDrops(Draft whole) {
+        boolean atomic = false;
+        for (Iterator<Draft> earlier = drops.reversed().iterator(); earlier.hasNext(); ) {
+            Draft drop = earlier.next();
+            long gap = whole.start.getValue() - drop.end.getValue();
+            if (whole.commandId.isEmpty() && gap >= (atomic ? 1 : UNMARKED_GAP)) {
+                return;
+            }
+            if (drop.commandId.equals(whole.commandId) && isPart(drop, whole)) {
+                atomic = gap == 0 && !whole.isCoordinated();
+                whole.start = drop.start;
+                whole.startArchived = drop.startArchived;
+                whole.replaces = true;
+                earlier.remove();
+                drafts.remove(drop);
+            }
+        }
+    }
+
+    private static boolean isPart(Draft drop, Draft whole) {
+        if (whole.dropsWithDatabase(drop.command, drop.first.namespace())) {
+            return drop.isCoordinated() == whole.isCoordinated();
+        }
+        return drop.first.name().equals(DropCollection.TYPE)
+                && !whole.isCoordinated()
+                && drop.first.namespace().equals(whole.target());
+    }
+
+    private void event(DdlStep step) {
+        for (Draft draft : running.values()) {
+            if (draft.command.equals(step.name()) && draft.first.namespace().equals(step.namespace())) {
+                draft.event = draft.event.or(() -> Optional.of(step.time()));
+                draft.replaces |= step.body().isBinary("dropTarget");
+                return;
+            }
+            if (draft.dropsWithDatabase(step.name(), step.namespace())) {
+                return;
+            }
+        }
+        end(begin(step, Optional.empty()), step.time());
+    }
+
+    private void end(Draft draft, BsonTimestamp time) {
+        draft.end = time;
+        if (draft.command.equals("drop")) {
+            drops.add(draft);
+        }
+        if (draft.isCoordinated()
+                && draft.event.isEmpty()
+                && Set.of(ChangeCollection.TYPE, RenameCollection.TYPE).contains(draft.first.name())) {
+            drafts.remove(draft); // It failed or changed nothing.
+        }
+        draft.event = draft.event.or(() -> Optional.of(time));
+    }
+
+    /** Returns the operations in the order of their start. */
+    List<DdlOperation> finish(BsonTimestamp logEnd) {
+        List<DdlOperation> all = new ArrayList<>();
+        for (Draft draft : drafts) {
+            String namespace = draft.first.namespace();
+            boolean temporary = namespace.contains(".") && OutCollection.isOne(Namespace.parse(namespace));
+            if (temporary && draft.command.equals("renameCollection")) {
+                all.add(new DdlOperation(
+                        draft.replaces ? "$out" : "create",
+                        draft.target(),
+                        "",
+                        draft.start,
+                        draft.startArchived,
+                        draft.event,
+                        logEnd));
+            } else if (!temporary
+                    && !draft.command.equals(UntrackCollection.TYPE)
+                    && !draft.request
+                            .getBoolean("unsplittable", BsonBoolean.FALSE)
+                            .getValue()) {
+                all.add(new DdlOperation(
+                        draft.command,
+                        namespace,
+                        details(draft),
+                        draft.start,
+                        draft.startArchived,
+                        draft.event,
+                        logEnd));
+            }
+        }
+        all.sort(Comparator.comparing(DdlOperation::start));
+        return all;
+    }
+
+    private static String details(Draft draft) {
+        if (!draft.target().isEmpty()) {
+            return "to " + draft.target() + (draft.replaces ? ", replacing it" : "");
+        }
+        return Stream.of("index", "indexes", "spec")
+                .filter(draft.request::containsKey)
+                .findFirst()
+                .map(field -> indexNames(draft.request.get(field)))
+                .orElse("");
+    }
+
+    private static String indexNames(BsonValue index) {
+        return switch (index) {
+            case BsonString name -> name.getValue();
+            case BsonArray several ->
+                several.stream().map(DdlAssembler::indexNames).collect(Collectors.joining(", "));
+            case BsonDocument spec -> spec.get("name") instanceof BsonString name ? name.getValue() : spec.toJson();
+            default -> "";
+        };
+    }
+}
