@@ -15,6 +15,7 @@ import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.command.dispatch.Dispatcher;
 import io.ostraka.command.dispatch.SlowOperations;
 import io.ostraka.command.dispatch.SnapshotReads;
+import io.ostraka.command.dispatch.WriteConcernGate;
 import io.ostraka.command.request.ClusterTimeRequests.RetainSnapshotRequest;
 import io.ostraka.command.sampling.QueryAnalyzer;
 import io.ostraka.command.session.SessionTerminator;
@@ -51,6 +52,7 @@ import io.ostraka.router.remote.Threads;
 import io.ostraka.router.routing.RoutingCache;
 import io.ostraka.router.target.BroadcastMonitor;
 import io.ostraka.router.transaction.RoutedTransactions;
+import io.ostraka.router.write.ShardWriteConcern;
 import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.client.ClientLimits;
 import io.ostraka.wire.client.ClusterClient;
@@ -185,7 +187,10 @@ public final class Router implements AutoCloseable {
         }
         dispatcher = new Dispatcher(
                 CommandTable.of(RoutedStatement.wrap(
-                                services.gather().transactions(), SnapshotReads.wrap(commands, this::snapshotTime)))
+                                services.gather().transactions(),
+                                SnapshotReads.wrap(
+                                        WriteConcernGate.wrap(commands, new ShardWriteConcern(services)),
+                                        this::snapshotTime)))
                         .elsewhere(OF_MEMBERS),
                 access,
                 time,

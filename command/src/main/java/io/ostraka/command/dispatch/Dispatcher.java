@@ -296,7 +296,8 @@ public final class Dispatcher {
     private Optional<RawDocument> withDefaults(Command<?> command, RawDocument body, Operation.Options options) {
         boolean inside = options.transaction() != Operation.InTransaction.NO;
         boolean writes = ENDS.contains(command.name())
-                || command.needs().kind() == CommandRequirements.Kind.WRITE
+                || command.needs().kind() != CommandRequirements.Kind.CONTROL
+                        && WriteConcernGate.writes(command, body)
                         && !inside
                         && !command.needs().internal()
                         && !command.name().equals(SETS_DEFAULTS);

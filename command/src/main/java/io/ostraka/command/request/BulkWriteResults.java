@@ -4,6 +4,7 @@ import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.command.request.BulkWriteRequest.Kind;
 import io.ostraka.command.request.BulkWriteRequest.Run;
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
@@ -54,7 +55,14 @@ public final class BulkWriteResults {
     }
 
     private void run(Run run, Runner runner) {
-        RawDocument words = request.words(run);
+        RawBuilder body = new RawBuilder().elements(request.words(run));
+        // A router forwards this body. After one failed wait, later runs need not wait again.
+        operation
+                .options()
+                .writeConcern()
+                .filter(_ -> concernError.isEmpty())
+                .ifPresent(concern -> body.put("writeConcern", concern));
+        RawDocument words = body.build();
         Fields fields = new Fields(
                 run.kind().command(),
                 run.namespace().database(),
