@@ -44,7 +44,7 @@ final class BlockPlanner {
     }
 
     static Optional<PipelinePlan> plan(View view, ReadableCollection collection, Selection selection, Pipeline rest) {
-        FindQuery query = selection.query();
+        FindQuery query = selection.queryOn(collection);
         if (!collection.isTimeSeries()
                 || rest.stages().isEmpty()
                 || !(rest.stages().getFirst() instanceof Stage.Group group)

@@ -14,6 +14,7 @@ import io.ostraka.query.execute.Source;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterCompiler;
+import io.ostraka.query.filter.MetadataFilter;
 import io.ostraka.query.filter.TextFilters;
 import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.index.AccessMethod;
@@ -33,6 +34,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.bson.BsonString;
 
 /**
  * A query and the world it runs in: planned and opened on whatever View it is given.
@@ -52,8 +54,26 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
         return new Selection(query, FilterCompiler.compile(filter, context), context);
     }
 
+    /** Adapts the query to the sorted metadata of a time series. Shard key values are stored and routed unsorted. */
+    FindQuery queryOn(ReadableCollection collection) {
+        if (!collection.isTimeSeries()
+                || !(collection.options().getDocument("timeseries").get("metaField") instanceof BsonString meta)) {
+            return query;
+        }
+        List<String> key =
+                collection.ownership().map(owned -> owned.key().fields()).orElse(List.of());
+        return query.filtered(MetadataFilter.widen(
+                query.filter(),
+                path -> isWithin(path, meta.getValue()) && key.stream().noneMatch(field -> isWithin(path, field))));
+    }
+
+    private static boolean isWithin(FieldPath path, String parent) {
+        return (path.text() + ".").startsWith(parent + ".");
+    }
+
     /** The plan on a collection, which leaves out what this shard does not own. */
     public PlanChoice choose(View view, ReadableCollection collection) {
+        FindQuery query = queryOn(collection);
         List<PlannedIndex> indexes = CollectionSource.indexes(collection);
         Optional<List<PlannedIndex>> set = set(collection, indexes);
         Optional<List<PlannedIndex>> allowed =
@@ -93,7 +113,7 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     public Optional<PlanNode> distinct(View view, ReadableCollection collection, FieldPath path) {
         List<PlannedIndex> indexes = CollectionSource.indexes(collection);
         return Planner.distinct(
-                query,
+                queryOn(collection),
                 path,
                 set(collection, indexes).orElse(indexes),
                 view.hasNoOrphans(collection) ? Optional.empty() : shardKey(collection),
@@ -112,7 +132,9 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     /** The filter as the collection understands it: for documents that are read again under a lock. */
     public DocumentTest test(ReadableCollection collection) {
         if (!TextFilters.isIn(query.filter())) {
-            return test;
+            return collection.isTimeSeries()
+                    ? FilterCompiler.compile(queryOn(collection).filter(), context)
+                    : test;
         }
         return CollectionSource.definitions(Optional.of(collection)).stream()
                 .filter(index -> index.method() instanceof AccessMethod.Text)

@@ -7,11 +7,13 @@ import io.ostraka.core.placement.Namespace;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -84,6 +86,16 @@ public record TimeSeries(String timeField, Optional<String> metaField, long roun
             }
         }
         return normalized.build();
+    }
+
+    /** Returns a value with the fields of its documents sorted as in stored metadata. */
+    public static BsonValue sorted(BsonValue value) {
+        RawCursor field = RawDocument.of(new BsonDocument("", value)).cursor();
+        RawBuilder out = new RawBuilder();
+        while (field.next()) {
+            appendSorted(out, field);
+        }
+        return Objects.requireNonNull(out.build().get(""));
     }
 
     private static void appendSorted(RawBuilder out, RawCursor value) {
