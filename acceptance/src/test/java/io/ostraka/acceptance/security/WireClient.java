@@ -1,5 +1,6 @@
 package io.ostraka.acceptance.security;
 
+import java.util.function.Supplier;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.time.Clock;
 import io.ostraka.security.user.PasswordLogin;
@@ -23,7 +24,7 @@ import org.bson.BsonString;
 /** Sends commands exactly as given. A driver would add its own generic fields and reject repeated ones. */
 final class WireClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    private static final Map<String, byte[]> HASHED_PASSWORDS = new ConcurrentHashMap<>();
+    
 
     private final Link link;
 
@@ -37,7 +38,7 @@ final class WireClient implements AutoCloseable {
                             .toBson(),
                     new QualifiedName(user, "admin"),
                     AccessCluster.PASSWORD,
-                    hash -> HASHED_PASSWORDS.computeIfAbsent(host + user, _ -> hash.get()));
+                    Supplier::get);
         }
     }
 

@@ -1,0 +1,243 @@
+package io.ostraka.acceptance.security;
+
+import static io.ostraka.acceptance.security.WireClient.code;
+import static io.ostraka.acceptance.security.WireClient.command;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.TestSize;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.bson.BsonArray;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Sends oversized, nested and repeated input to a member and a router with 512 MB heaps. The default suite sends a sample,
+ * chosen by {@code ostraka.input.seed}. {@code ostraka.input.commands} selects commands by a regular expression.
+ */
+@Timeout(value = 4, unit = TimeUnit.HOURS)
+class OversizedInputTest {
+    private static final long SEED = Long.getLong("ostraka.input.seed", 1);
+    private static final int SMALL = 60_000;
+    private static final int LARGEST = 15_000_000;
+    private static final int EXCEEDED_MEMORY_LIMIT = 146;
+    private static final Pattern TOO_LARGE = Pattern.compile("needs about (\\d+) bytes, but the limit is (\\d+)");
+    private static final SmallServers SERVERS = new SmallServers();
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        SERVERS.start(directory);
+    }
+
+    @AfterAll
+    static void stop() {
+        SERVERS.close();
+    }
+
+    static List<String> hosts() {
+        return List.of(SERVERS.member, SERVERS.router);
+    }
+
+    @ParameterizedTest
+    @MethodSource("hosts")
+    void everyFieldOfEveryCommandGetsAReply(String host) throws IOException {
+        CommandFields fields = new CommandFields();
+        Random random = new Random(SEED);
+        List<String> failures = new ArrayList<>();
+        Set<String> commands;
+        try (WireClient client = new WireClient(host, "root")) {
+            commands = client.run("{listCommands: 1}").getDocument("commands").keySet();
+        }
+        assertThat(commands).contains("find", "hello");
+        commands.removeIf(name -> !name.matches(System.getProperty("ostraka.input.commands", ".*")));
+        for (String name : commands) {
+            if (random.nextInt(TestSize.of(25, 1)) == 0 || name.equals("find")) {
+                for (String user : List.of("nobody", "reader")) {
+                    try (WireClient client = new WireClient(host, user)) {
+                        for (CommandFields.Target target : fields.of(name, client)) {
+                            for (Distortion distortion : Distortion.values()) {
+                                if (random.nextInt(TestSize.of(200, 1)) == 0) {
+                                    distort(
+                                            client,
+                                            target,
+                                            distortion,
+                                            user.equals("reader") && !name.equals("logout"),
+                                            failures);
+                                }
+                            }
+                        }
+                    }
+                }
+                SERVERS.assertServing(host);
+            }
+        }
+        assertThat(failures).as("seed %d", SEED).isEmpty();
+    }
+
+    /** Sends a small and a large value and, if that is rejected, nearly the largest that the memory budget admits. */
+    private static void distort(
+            WireClient client,
+            CommandFields.Target target,
+            Distortion distortion,
+            boolean loggedIn,
+            List<String> failures) {
+        // All commands share the parser of generic fields, so one command receives their large values.
+        boolean shared = target.path().size() == 1
+                && Fields.isGeneric(target.path().getFirst())
+                && !"find".equals(target.request().firstName());
+        int limit = loggedIn
+                        && distortion.scales()
+                        && !shared
+                        && (target.permitted() || target.path().size() == 1)
+                ? LARGEST
+                : SMALL;
+        for (int bytes : new TreeSet<>(List.of(SMALL, limit))) {
+            RawDocument request = distortion.apply(target.request(), target.path(), bytes);
+            String label = distortion + " " + bytes + " at " + target.path() + " of " + target.request();
+            try {
+                RawDocument reply = client.send(request);
+                Matcher rejected = TOO_LARGE.matcher(String.valueOf(reply.get("errmsg")));
+                if (rejected.find()) {
+                    double fraction = 0.9 * Long.parseLong(rejected.group(2)) / Long.parseLong(rejected.group(1));
+                    reply = client.send(distortion.apply(target.request(), target.path(), (int) (bytes * fraction)));
+                }
+                if (code(reply) == ErrorCode.INTERNAL_ERROR.number()) {
+                    failures.add(label + ": " + reply.get("errmsg"));
+                }
+                if (reply.find("cursor") != null) {
+                    close(client, reply.find("cursor").document());
+                }
+            } catch (UncheckedIOException closed) {
+                throw new AssertionError("No reply to " + label + ", after " + failures, closed);
+            }
+        }
+    }
+
+    private static void close(WireClient client, RawDocument cursor) {
+        String[] namespace = cursor.find("ns").string().split("\\.", 2);
+        client.send(new BsonDocument("killCursors", new BsonString(namespace[1]))
+                .append("cursors", new BsonArray(List.of(cursor.get("id"))))
+                .append("$db", new BsonString(namespace[0])));
+    }
+
+    @ParameterizedTest
+    @MethodSource("hosts")
+    void sessionsNeedALoginAndAValidId(String host) throws IOException {
+        BsonDocument id = new BsonDocument("id", new BsonBinary(new UUID(7, 7)));
+        try (WireClient nobody = new WireClient(host, "nobody");
+                WireClient root = new WireClient(host, "root")) {
+            assertThat(code(nobody.send(command("{ping: 1}").append("lsid", id))))
+                    .isZero();
+            assertThat(root.run(
+                                    "{aggregate: 1, pipeline: [{$listLocalSessions: {allUsers: true}}, {$replaceWith: '$_id'}, {$match: "
+                                            + id.toJson() + "}], cursor: {}}")
+                            .getDocument("cursor")
+                            .getArray("firstBatch"))
+                    .isEmpty();
+            assertThat(code(nobody.send(command("{ping: 1}")
+                            .append("lsid", id.append("pad", new BsonString("x".repeat(SMALL)))))))
+                    .isEqualTo(40415);
+            assertThat(code(root.send(Distortion.BINARY.apply(
+                            RawDocument.of(command("{refreshSessions: [{id: 1}]}")),
+                            List.of("refreshSessions", "0", "id"),
+                            8 << 20))))
+                    .isEqualTo(14);
+            nobody.run("{hello: 1, client: {application: {name: 'padded'}, pad: '" + "y".repeat(SMALL) + "'}}");
+            assertThat(root.run("{getLog: 'global', $db: 'admin'}").toJson())
+                    .contains("padded")
+                    .doesNotContain("yyyy");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("hosts")
+    void idleCursorsEndAtTheBudget(String host) throws IOException {
+        String range = "{$range: [0, 5000]}";
+        List<String> requests = List.of(
+                "{find: 'c', batchSize: 0, comment: '" + "x".repeat(SMALL) + "'}",
+                "{find: 'c', batchSize: 0, let: {v: " + range + "}, projection: {v: '$$v'}}",
+                "{find: 'c', batchSize: 1}",
+                "{find: 'c', batchSize: 1, filter: {a: {$in: "
+                        + IntStream.range(0, 3_000).boxed().toList() + "}}}",
+                "{find: 'c', batchSize: 1, filter: {$or: [" + "{a: 1}, ".repeat(300) + "]}}",
+                "{find: 'c', batchSize: 0, filter: {s: /(?:ab?){500}/}}",
+                "{aggregate: 'c', pipeline: [{$set: {r: " + range
+                        + "}}, {$sort: {n: 1}}, {$unset: 'r'}], cursor: {batchSize: 1}}",
+                "{aggregate: 'c', pipeline: [{$set: {r: " + range + "}}, {$unionWith: 'c'}], cursor: {batchSize: 0}}",
+                "{aggregate: 'c', pipeline: [{$changeStream: {}}], cursor: {}, comment: '" + "x".repeat(10_000) + "'}");
+        for (String json : requests.subList(0, TestSize.of(1, requests.size()))) {
+            try (WireClient reader = new WireClient(host, "reader");
+                    WireClient root = new WireClient(host, "root")) {
+                RawDocument request = RawDocument.of(command(json));
+                List<RawDocument> cursors = new ArrayList<>();
+                RawDocument reply = reader.send(request);
+                for (; code(reply) == 0; reply = reader.send(request)) {
+                    RawDocument cursor = reply.find("cursor").document();
+                    assertThat(cursor.find("id").int64()).isNotZero();
+                    cursors.add(new RawBuilder()
+                            .element(cursor.find("id"))
+                            .element(cursor.find("ns"))
+                            .build());
+                }
+                assertThat(code(reply)).as("%s", reply).isEqualTo(EXCEEDED_MEMORY_LIMIT);
+                SERVERS.assertServing(host);
+                cursors.forEach(cursor -> close(root, cursor));
+                Awaiting.await(() -> code(reader.send(request)) == 0);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("hosts")
+    void compilingPatternsEndsAtTheTimeLimit(String host) throws IOException {
+        String patterns = IntStream.range(0, 10_000)
+                .mapToObj(i -> "/(?:ab?){20000}" + i + "/")
+                .collect(Collectors.joining(","));
+        try (WireClient reader = new WireClient(host, "reader")) {
+            assertThat(code(reader.send(
+                            command("{find: 'c', filter: {s: {$in: [" + patterns + "]}}, maxTimeMS: 200}"))))
+                    .isEqualTo(50);
+        }
+        SERVERS.assertServing(host);
+    }
+
+    @ParameterizedTest
+    @MethodSource("hosts")
+    @Tag("long")
+    void cachesStayBounded(String host) throws IOException {
+        try (WireClient reader = new WireClient(host, "reader")) {
+            for (int i = 0; i < 3_000; i++) {
+                reader.run("{find: 'c', filter: {a: 1, b: 1, f" + i + ": '" + "x".repeat(200_000) + "'}}");
+            }
+            for (int i = 0; i < 120_000; i++) {
+                reader.run("{find: 'missing" + i + "', lsid: {id: UUID('" + new UUID(1, i) + "')}}");
+            }
+        }
+        SERVERS.assertServing(host);
+    }
+}
