@@ -13,12 +13,18 @@ import io.ostraka.core.error.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,6 +33,7 @@ import java.util.stream.IntStream;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -224,6 +231,50 @@ class OversizedInputTest {
                     .isEqualTo(50);
         }
         SERVERS.assertServing(host);
+    }
+
+    /** Each request is small, but two of its parts multiply. */
+    @ParameterizedTest
+    @MethodSource("hosts")
+    @Tag("long")
+    void requestsThatMultiplyGetAReply(String host) throws Exception {
+        String numbers = IntStream.range(0, 3_000).boxed().toList().toString();
+        String few = IntStream.range(0, 60).boxed().toList().toString();
+        String text = "'" + "x".repeat(1_000_000) + "'";
+        String let = "let: {v: {$range: [0, 500000]}}";
+        List<String> requests = List.of(
+                "{find: 'c', filter: {b: " + text + ", a: {$in: " + numbers + "}}}",
+                "{find: 'c', filter: {$or: [" + ("{b: {$in: " + few + "}, a: {$in: " + few + "}},").repeat(3_000)
+                        + "]}}",
+                "{find: 'c', filter: {$or: [" + "{a: 1},".repeat(10_000) + "]}, sort: {a: 1}}",
+                "{find: 'c', filter: {s: /" + "\\pL".repeat(10_000) + "/}}",
+                "{explain: {find: 'c', " + let + ", filter: {$or: [" + "{$expr: {$eq: ['$a', '$$v']}},".repeat(500)
+                        + "]}}}",
+                "{aggregate: 'c', " + let + ", pipeline: [" + "{$unionWith: 'c'},".repeat(900) + "], cursor: {}}",
+                "{aggregate: 'c', let: {v: {$range: [0, 4500000]}}, pipeline: [], cursor: {}}",
+                "{aggregate: 'c', pipeline: [" + "{$unionWith: {coll: 'c', pipeline: [".repeat(55) + "{$match: {s: "
+                        + text + "}}" + "]}}".repeat(55) + "], cursor: {}}",
+                "{aggregate: 'c', pipeline: [" + "{$lookup: {from: 'c', as: 'r', pipeline: [".repeat(10)
+                        + ("]}}," + "{$set: {a: 1}},".repeat(900)).repeat(10) + "], cursor: {}}",
+                "{aggregate: 'c', pipeline: [" + ("{$project: {'" + "a.".repeat(150) + "a': '$$ROOT'}},").repeat(500)
+                        + "], cursor: {}}");
+        for (String json : requests) {
+            RawDocument request = RawDocument.of(command(json).append("maxTimeMS", new BsonInt32(10_000)));
+            Callable<Integer> send = () -> {
+                try (WireClient reader = new WireClient(host, "reader")) {
+                    return code(reader.send(request));
+                }
+            };
+            try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+                for (Future<Integer> reply : threads.invokeAll(Collections.nCopies(8, send))) {
+                    assertThat(reply)
+                            .as("request %d", requests.indexOf(json))
+                            .succeedsWithin(Duration.ZERO)
+                            .isNotIn(ErrorCode.INTERNAL_ERROR.number(), ErrorCode.HOST_UNREACHABLE.number());
+                }
+            }
+            SERVERS.assertServing(host);
+        }
     }
 
     @ParameterizedTest

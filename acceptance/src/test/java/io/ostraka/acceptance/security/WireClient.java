@@ -1,6 +1,5 @@
 package io.ostraka.acceptance.security;
 
-import java.util.function.Supplier;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.time.Clock;
 import io.ostraka.security.user.PasswordLogin;
@@ -15,8 +14,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonNumber;
 import org.bson.BsonString;
@@ -24,7 +22,6 @@ import org.bson.BsonString;
 /** Sends commands exactly as given. A driver would add its own generic fields and reject repeated ones. */
 final class WireClient implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
-    
 
     private final Link link;
 

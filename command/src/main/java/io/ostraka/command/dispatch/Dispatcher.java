@@ -12,6 +12,9 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Deadline;
@@ -23,9 +26,11 @@ import io.ostraka.wire.auth.ClusterTimeSigner;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.message.Message;
 import io.ostraka.wire.message.Reply;
+import io.ostraka.wire.transport.FrameBounds;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonInvalidOperationException;
@@ -153,6 +158,7 @@ public final class Dispatcher {
         OperationWrites writes = new OperationWrites();
         try {
             RawDocument reply = runOrThrow(message, client, killed, writes);
+            FrameBounds.checkFits("The reply", reply.size());
             return answered(client, reply, writes);
         } catch (CommandException refused) {
             return failed(client, writes, refused);
@@ -169,7 +175,14 @@ public final class Dispatcher {
                     ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
                             "The server ran out of heap during %s. Process less data at once, or give the server a larger heap.",
                             message.body().firstName()));
-        } catch (RuntimeException | StackOverflowError bug) {
+        } catch (StackOverflowError tooDeep) {
+            // Each kind of nesting has its own limit, but views, joins and stages can multiply them.
+            return failed(
+                    client,
+                    writes,
+                    ErrorCode.OVERFLOW.because(
+                            "The request is nested too deeply to run. Use fewer levels of expressions, views or joins."));
+        } catch (RuntimeException bug) {
             LogEvent.log(
                     LOG.atError(),
                     20_000_068,
@@ -186,6 +199,7 @@ public final class Dispatcher {
     private RawDocument runOrThrow(
             Message message, Client client, CompletableFuture<CommandException> killed, OperationWrites writes) {
         RawDocument sent = message.body();
+        reserveParsed(message, client);
         GenericFields own = GenericFields.parse(sent);
         own.clusterTime().ifPresent(heard -> hear(heard, sent, client));
         if (client.ofCluster()) {
@@ -199,6 +213,29 @@ public final class Dispatcher {
                 fields,
                 client,
                 (body, sender) -> runAuthorized(command, fields.withBody(body), own, sender, killed, writes));
+    }
+
+    /** Runs before anything is decoded. The server builds internal commands itself, in batches of bounded size. */
+    private void reserveParsed(Message message, Client client) {
+        Optional<Command<?>> command = table.find(String.valueOf(message.body().firstName()));
+        if (client.ofCluster() && command.isPresent() && command.get().needs().internal()) {
+            return;
+        }
+        long bytes = RequestSize.of(command.map(Command::name).orElse(""), message);
+        QueryMemory memory = QueryMemory.current();
+        if (access.awaitsLogin(client)) {
+            memory.reserveParsed(MemoryBudget.Use.UNAUTHENTICATED, bytes, clock, 0);
+            return;
+        }
+        RawCursor limit = message.body().find("maxTimeMS");
+        long nanos = limit != null && limit.isNumber()
+                ? TimeUnit.MILLISECONDS.toNanos(limit.value().asNumber().longValue())
+                : 0;
+        memory.reserveParsed(
+                client.ofCluster() ? MemoryBudget.Use.PARSED_CLUSTER : MemoryBudget.Use.PARSED,
+                bytes,
+                clock,
+                nanos > 0 ? Math.min(nanos, RequestMemory.WAIT_TIMEOUT_NANOS) : RequestMemory.WAIT_TIMEOUT_NANOS);
     }
 
     private RawDocument runAuthorized(
@@ -237,7 +274,12 @@ public final class Dispatcher {
                     "Cannot run '%s' in a multi-document transaction.", command.name());
         }
         Operation.Options options = generic.options().ownedBy(client);
-        options.lsid().ifPresent(sessions::used);
+        // Commands that need no login do not know their user, so they cannot name a session.
+        if (!access.requiresLogin()
+                || client.ofCluster()
+                || client.user().digest().isPresent()) {
+            options.lsid().ifPresent(sessions::used);
+        }
         long started = clock.nanos();
         Operation operation = new Operation(
                 operations.nextId(),
@@ -327,6 +369,11 @@ public final class Dispatcher {
         R request = parse(command, fields);
         fields.refuseUnknown();
         operation.memory().interruptWith(operation::checkAlive);
+        // The maxTimeMS of a getMore is the time to wait for new data.
+        operation
+                .memory()
+                .query()
+                .interruptWith((command.name().equals("getMore") ? operation.unhurried() : operation)::checkAlive);
         operations.begin(operation);
         Optional<RawDocument> reply = Optional.empty();
         Optional<CommandException> error = Optional.empty();
@@ -352,7 +399,9 @@ public final class Dispatcher {
             }
             long took = clock.nanos() - operation.startedNanos();
             operation.examined().finished(took);
-            slow.note(new ProfileEntry(operation, namespace, fields, reply, error, took, clock.wallMillis()));
+            if (!access.awaitsLogin(operation.client())) {
+                slow.note(new ProfileEntry(operation, namespace, fields, reply, error, took, clock.wallMillis()));
+            }
         }
     }
 

@@ -13,6 +13,7 @@ public final class ParsedSize {
     private static final long CONTAINER_BYTES = 128;
     private static final long PATH_PART_BYTES = 256;
     private static final long PATTERN_BYTES = 512;
+    private static final long BRANCH_BYTES = 4_096;
 
     /** The expansion of text that is split into words, and of the scope of a code value. */
     private static final long SPLIT_FACTOR = 48;
@@ -57,7 +58,8 @@ public final class ParsedSize {
                 + switch (element.type()) {
                     // Each enclosing stage keeps its own copy of a nested pipeline.
                     case DOCUMENT ->
-                        container(element.document(), false, query && nestsPipeline(element) ? copies + 2 : copies);
+                        container(element.document(), false, query && nestsPipeline(element) ? copies + 2 : copies)
+                                + (query && element.nameEquals("$bucket") ? buckets(element.document()) : 0);
                     case ARRAY ->
                         container(element.document(), true, copies)
                                 + (element.nameEquals("$unset")
@@ -68,6 +70,20 @@ public final class ParsedSize {
                     case JAVASCRIPT_WITH_SCOPE -> copies * size * SPLIT_FACTOR;
                     default -> copies * size;
                 };
+    }
+
+    /** Each boundary of a {@code $bucket} becomes a branch with two copies of {@code groupBy}. */
+    private static long buckets(RawDocument stage) {
+        RawCursor boundaries = stage.find("boundaries");
+        RawCursor groupBy = stage.find("groupBy");
+        if (boundaries == null || groupBy == null || !boundaries.isArray()) {
+            return 0;
+        }
+        long branches = 0;
+        for (RawCursor boundary = boundaries.document().cursor(); boundary.next(); ) {
+            branches++;
+        }
+        return branches * (BRANCH_BYTES + 2 * SPLIT_FACTOR * groupBy.valueSize());
     }
 
     private static boolean nestsPipeline(RawCursor stage) {

@@ -95,11 +95,11 @@ public final class QueryMemory implements AutoCloseable {
         return true;
     }
 
-    /** Holds room for the largest expansion of variables or views, which a request may repeat for each statement. */
+    /** Holds room for the largest expansion of variables, views or plans, which a request may repeat for each statement. */
     public synchronized void holdExpansion(long bytes) {
         if (bytes > expandedBytes && !closed) {
             if (!tryAdd(bytes - expandedBytes)) {
-                throw RequestMemory.exhausted("expand variables and views to a query", bytes);
+                throw RequestMemory.exhausted("build a query plan", bytes);
             }
             expandedBytes = bytes;
         }

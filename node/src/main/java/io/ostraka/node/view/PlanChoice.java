@@ -5,6 +5,7 @@ import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.execute.Trial;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.plan.PlanCache;
+import io.ostraka.query.plan.PlanMemory;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.plan.PlanPrinter;
 import io.ostraka.query.plan.QueryShape;
@@ -58,6 +59,9 @@ public record PlanChoice(
         }
         Trial.Score best = Trial.of(plans, new CollectionSource(view, collection, false), context)
                 .best();
+        if (PlanMemory.printedBytes(List.of(best.plan()), PlanCache.ENTRY_BYTES_MAX) > PlanCache.ENTRY_BYTES_MAX) {
+            return new PlanChoice(best.plan(), without(plans, best.plan()), Optional.empty(), false);
+        }
         PlanCache.Cached won = new PlanCache.Cached(
                 collection.ident(),
                 indexes,

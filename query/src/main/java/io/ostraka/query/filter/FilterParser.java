@@ -4,6 +4,8 @@ import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.ExpressionParser;
 import io.ostraka.query.expression.Variables;
@@ -120,7 +122,7 @@ public final class FilterParser {
                     all.add(read);
                 }
             } else {
-                FieldPath path = FieldPath.of(name);
+                FieldPath path = path(name);
                 for (ValueTest test : ValueTestParser.fieldValue(value, within.deeper())) {
                     all.add(new Filter.Field(path, test));
                 }
@@ -144,5 +146,13 @@ public final class FilterParser {
             filters.add(parse(element.asDocument(), within));
         }
         return filters;
+    }
+
+    private static FieldPath path(String name) {
+        try {
+            return FieldPath.of(name);
+        } catch (CommandException tooLong) {
+            throw ErrorCode.location(5729100, "FieldPath is too long. %s", tooLong.getMessage());
+        }
     }
 }

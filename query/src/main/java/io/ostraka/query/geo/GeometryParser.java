@@ -7,10 +7,12 @@ import com.google.common.geometry.S2Polygon;
 import com.google.common.geometry.S2Polyline;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
@@ -219,7 +221,12 @@ public final class GeometryParser {
             throw new NoGeometry("Polygon has no loops.");
         }
         List<S2Loop> loops = new ArrayList<>();
+        Set<BsonValue> distinct = new HashSet<>();
         for (BsonValue each : rings) {
+            // Nesting equal loops takes quadratic time before the polygon is found invalid.
+            if (!distinct.add(each)) {
+                throw new NoGeometry("Polygon isn't valid; its loops cross: %s", Values.show(rings));
+            }
             S2Loop loop = loop(array(each));
             if (!strict) {
                 loop.normalize();

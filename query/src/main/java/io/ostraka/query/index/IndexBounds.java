@@ -11,6 +11,7 @@ import io.ostraka.query.filter.Interval;
 import io.ostraka.query.filter.Intervals;
 import io.ostraka.query.filter.TextFilters;
 import io.ostraka.query.text.TextStems;
+import io.ostraka.query.value.ValueSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,9 @@ import org.bson.BsonString;
  * @param ranges sorted, apart from each other
  */
 public record IndexBounds(List<IndexField> over, List<Intervals> fields, int bounded, List<IndexKeyRange> ranges) {
+    /** A combination of points repeats each value, so further fields are not combined past this many bytes of keys. */
+    private static final long COMBINED_BYTES_MAX = 4 << 20;
+
     public IndexBounds {
         over = List.copyOf(over);
         fields = List.copyOf(fields);
@@ -101,7 +105,10 @@ public record IndexBounds(List<IndexField> over, List<Intervals> fields, int bou
         long points = 1;
         while (bounded < intervals.size() && !intervals.get(bounded).isAll()) {
             points *= intervals.get(bounded).list().size();
-            if (points > rangesMax && bounded > 0) {
+            if (bounded > 0
+                    && (points > rangesMax
+                            || points > 2
+                                    && points * keyBytes(intervals.subList(0, bounded + 1)) > COMBINED_BYTES_MAX)) {
                 break;
             }
             bounded++;
@@ -112,6 +119,17 @@ public record IndexBounds(List<IndexField> over, List<Intervals> fields, int bou
         List<IndexKeyRange> ranges = new ArrayList<>();
         collect(fields, intervals, bounded, 0, KeyString.builder(), ranges);
         return new IndexBounds(fields, intervals, bounded, ranges);
+    }
+
+    /** Returns the average size of a range's two keys. */
+    private static long keyBytes(List<Intervals> fields) {
+        long bytes = 0;
+        for (Intervals field : fields) {
+            ValueSize size = new ValueSize("An index scan");
+            field.list().forEach(interval -> size.add(interval.low()).add(interval.high()));
+            bytes += size.bytes() / field.list().size();
+        }
+        return bytes;
     }
 
     /** Whether the first fields, this many of them, each have one value only. */

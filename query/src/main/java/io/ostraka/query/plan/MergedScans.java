@@ -46,14 +46,18 @@ final class MergedScans {
             }
             scans.add(new PlanNode.Fetch(part.scan(false), rest));
         }
-        return scans.size() > 1 ? Optional.of(new PlanNode.SortMerge(scans, sort)) : Optional.empty();
+        return scans.size() > 1 && PlanMemory.tryMerge(scans.size(), rest)
+                ? Optional.of(new PlanNode.SortMerge(scans, sort))
+                : Optional.empty();
     }
 
     private static List<IndexBounds> split(List<IndexBounds> each, int field, Intervals values, QueryLimits limits) {
         List<IndexBounds> parts = new ArrayList<>();
+        PlanMemory memory = new PlanMemory();
         for (IndexBounds bounds : each) {
             for (Interval value : values.list()) {
                 parts.add(bounds.with(field, Intervals.of(value), limits.scanRangesMax()));
+                memory.add(parts.getLast());
             }
         }
         return parts;

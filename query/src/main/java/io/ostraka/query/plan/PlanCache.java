@@ -29,6 +29,9 @@ public final class PlanCache {
 
     private static final long BYTES_MAX = MemoryBudget.HEAP.cacheBytes();
 
+    /** The size of the largest plan that is cached. */
+    public static final long ENTRY_BYTES_MAX = BYTES_MAX / 8;
+
     /** A plan that does so many times more for each row than it did in its trial is tried again. */
     private static final int WORSE = 10;
 
@@ -104,7 +107,7 @@ public final class PlanCache {
         Key key = new Key(entry.collection, entry.shape);
         synchronized (this) {
             remove(key);
-            if (size <= BYTES_MAX / 8) {
+            if (size <= ENTRY_BYTES_MAX) {
                 entries.put(key, entry);
                 entryBytes.put(key, size);
                 bytes += size;

@@ -188,6 +188,7 @@ public final class Planner {
     /** Plans by the indexes that bound the query or give its order, the likeliest first. */
     private List<PlanNode> compared() {
         List<Candidate> usable = new ArrayList<>();
+        PlanMemory memory = new PlanMemory();
         for (PlannedIndex index : candidates.indexes()) {
             for (Candidate candidate : candidates.candidates(index)) {
                 if (candidates.isUsable(candidate)) {
@@ -197,6 +198,10 @@ public final class Planner {
                         }
                     }
                     if (candidate.bounds().bounded() > 0 || candidate.isSorted()) {
+                        // The request's own charge covers one candidate.
+                        if (!usable.isEmpty() || candidate.bounds().bounded() > 1) {
+                            memory.add(candidate.bounds());
+                        }
                         usable.add(candidate);
                     }
                 }

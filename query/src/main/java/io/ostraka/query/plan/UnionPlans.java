@@ -26,6 +26,7 @@ final class UnionPlans {
         List<PlanNode> plans = new ArrayList<>();
         if (!query.sort().isEmpty()) {
             branches(true)
+                    .filter(scans -> PlanMemory.tryMerge(scans.size(), query.filter()))
                     .ifPresent(scans -> plans.add(end.finish(
                             end.owned(new PlanNode.SortMerge(
                                     scans.stream()
@@ -61,6 +62,7 @@ final class UnionPlans {
             return Optional.empty();
         }
         List<PlanNode> scans = new ArrayList<>();
+        PlanMemory memory = new PlanMemory();
         for (Filter part : or.get().any()) {
             FindQuery branch = FindQuery.of(part).collated(query.collation());
             FindQuery asked = sorted ? branch.sorted(query.sort()) : branch;
@@ -68,6 +70,7 @@ final class UnionPlans {
             if (best.isEmpty()) {
                 return Optional.empty();
             }
+            memory.add(best.get().bounds());
             scans.add(best.get().scan(false));
         }
         return Optional.of(scans);

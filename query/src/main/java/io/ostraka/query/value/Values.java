@@ -14,6 +14,7 @@ import org.bson.BsonInt64;
 import org.bson.BsonType;
 import org.bson.BsonUndefined;
 import org.bson.BsonValue;
+import org.bson.json.JsonWriterSettings;
 import org.bson.types.Decimal128;
 
 /** What values mean to operators: truth, absence, type names. */
@@ -201,7 +202,8 @@ public final class Values {
         if (isMissing(value)) {
             return "MISSING";
         }
-        String json = new org.bson.BsonDocument("", value).toJson();
+        String json = new org.bson.BsonDocument("", value)
+                .toJson(JsonWriterSettings.builder().maxLength(256).build());
         String text = json.substring(json.indexOf(':') + 2, json.length() - 1);
         return text.length() > 200 ? text.substring(0, 200) + "..." : text;
     }

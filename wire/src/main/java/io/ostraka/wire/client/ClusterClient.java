@@ -17,6 +17,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.message.ClusterProtocol;
+import io.ostraka.wire.transport.FrameBounds;
 import io.ostraka.wire.transport.ReaderThreads;
 import io.ostraka.wire.transport.Transport;
 import java.time.Duration;
@@ -286,6 +287,7 @@ public final class ClusterClient implements AutoCloseable {
         if (!deadline.isNever() && command.find("maxTimeMS") == null) {
             all.put("maxTimeMS", Math.clamp(deadline.nanosLeft() / 1_000_000, 1, Integer.MAX_VALUE));
         }
+        FrameBounds.checkFits("The request to another server", all.size());
         return all.build();
     }
 

@@ -1,5 +1,7 @@
 package io.ostraka.wire.transport;
 
+import io.ostraka.core.error.ErrorCode;
+
 /**
  * Bounds of frames.
  *
@@ -15,10 +17,21 @@ public record FrameBounds(int maxBytes) {
     /** Fits a handshake or login. Before a login, only messages up to this size are exempt from the memory budget. */
     public static final int HANDSHAKE_BYTES = 4 << 10;
 
+    /** Room for the header and the generic fields around a body. */
+    private static final int ENVELOPE_BYTES = 1 << 10;
+
     int check(int length) throws FrameException {
         if (length < HEADER || length > maxBytes) {
             throw new FrameException("message length " + length + " is not between " + HEADER + " and " + maxBytes);
         }
         return length;
+    }
+
+    /** Throws BSONObjectTooLarge for a body at which the receiver would close the connection, which others may share. */
+    public static void checkFits(String what, int bodyBytes) {
+        if (bodyBytes > DEFAULT.maxBytes() - ENVELOPE_BYTES) {
+            throw ErrorCode.BSON_OBJECT_TOO_LARGE.because(
+                    "%s has %d bytes, but a message is limited to %d.", what, bodyBytes, DEFAULT.maxBytes());
+        }
     }
 }

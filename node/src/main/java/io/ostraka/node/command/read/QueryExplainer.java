@@ -9,6 +9,8 @@ import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.command.request.ExplainRequest.Verbosity;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
@@ -27,11 +29,14 @@ import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.query.pipeline.CountedPipeline;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.plan.FindQuery;
+import io.ostraka.query.plan.PlanMemory;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.plan.PlanPrinter;
 import io.ostraka.query.plan.QueryShape;
+import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
+import io.ostraka.query.value.ValueSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -184,6 +189,17 @@ public final class QueryExplainer {
         FindQuery query = selection.query();
         Optional<ReadableCollection> collection = opened.collection();
         PlanNode plan = choice.map(PlanChoice::plan).orElseGet(PlanNode.Eof::new);
+        List<PlanNode> printed = new ArrayList<>(List.of(plan));
+        choice.ifPresent(each -> printed.addAll(each.rejected()));
+        // Statistics repeat the plans, and the reply repeats the filter twice.
+        QueryMemory.current()
+                .holdExpansion((verbosity == QUERY_PLANNER ? 1 : 3)
+                                * PlanMemory.printedBytes(printed, MemoryBudget.HEAP.capacity())
+                        + 2L
+                                * OperatorMemory.ENCODING_COPIES
+                                * new ValueSize("explain")
+                                        .add(FilterPrinter.print(query.filter()))
+                                        .bytes());
         BsonArray rejected = new BsonArray();
         choice.ifPresent(each -> each.rejected().forEach(other -> rejected.add(PlanPrinter.explain(other))));
         BsonDocument winning = PlanPrinter.explain(plan);
