@@ -13,7 +13,6 @@ import io.ostraka.core.error.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -221,6 +220,29 @@ class OversizedInputTest {
 
     @ParameterizedTest
     @MethodSource("hosts")
+    @Tag("long")
+    void storedDefinitionsAreLimited(String host) throws IOException {
+        try (WireClient root = new WireClient(host, "root")) {
+            String filter = "{a: '" + "x".repeat(2_000_000) + "'}";
+            List<Integer> codes = IntStream.range(0, 30)
+                    .mapToObj(i ->
+                            code(root.send(command("{create: 'v" + i + "', validator: " + filter + ", $db: 'large'}"))))
+                    .toList();
+            assertThat(codes).startsWith(0).endsWith(EXCEEDED_MEMORY_LIMIT);
+            assertThat(code(root.send(command("{collMod: 'c', validator: " + filter + "}"))))
+                    .isEqualTo(EXCEEDED_MEMORY_LIMIT);
+            assertThat(code(root.send(
+                            command("{createIndexes: 'c', indexes: [{key: {z: 1}, name: 'z', partialFilterExpression: "
+                                    + filter + "}]}"))))
+                    .isEqualTo(EXCEEDED_MEMORY_LIMIT);
+            root.run("{create: 'plain', $db: 'large'}");
+            root.run("{dropDatabase: 1, $db: 'large'}");
+        }
+        SERVERS.assertServing(host);
+    }
+
+    @ParameterizedTest
+    @MethodSource("hosts")
     void compilingPatternsEndsAtTheTimeLimit(String host) throws IOException {
         String patterns = IntStream.range(0, 10_000)
                 .mapToObj(i -> "/(?:ab?){20000}" + i + "/")
@@ -260,16 +282,17 @@ class OversizedInputTest {
                         + "], cursor: {}}");
         for (String json : requests) {
             RawDocument request = RawDocument.of(command(json).append("maxTimeMS", new BsonInt32(10_000)));
-            Callable<Integer> send = () -> {
+            Callable<RawDocument> send = () -> {
                 try (WireClient reader = new WireClient(host, "reader")) {
-                    return code(reader.send(request));
+                    return reader.send(request);
                 }
             };
             try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-                for (Future<Integer> reply : threads.invokeAll(Collections.nCopies(8, send))) {
-                    assertThat(reply)
-                            .as("request %d", requests.indexOf(json))
-                            .succeedsWithin(Duration.ZERO)
+                for (Future<RawDocument> reply : threads.invokeAll(Collections.nCopies(8, send))) {
+                    assertThat(code(reply.get()))
+                            .as(
+                                    "request %d: %s",
+                                    requests.indexOf(json), reply.get().get("errmsg"))
                             .isNotIn(ErrorCode.INTERNAL_ERROR.number(), ErrorCode.HOST_UNREACHABLE.number());
                 }
             }

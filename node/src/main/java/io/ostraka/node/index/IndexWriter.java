@@ -12,6 +12,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.DefinitionLimit;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.collection.Cleanup;
 import io.ostraka.node.collection.CollectionWriter;
@@ -167,6 +168,7 @@ public final class IndexWriter {
                             .forEach(index -> others.add(index.ident()));
                     continue;
                 }
+                DefinitionLimit.check(parts.views().catalog(), definition.toDocument());
                 IndexEntry.State state = empty ? IndexEntry.State.READY : IndexEntry.State.BUILDING;
                 IndexEntry index = new IndexEntry(
                         term.nextIdent(), StoredFormat.assignHash(parts.views(), entry, definition), state, 0);
@@ -200,6 +202,7 @@ public final class IndexWriter {
     /** Adds an index of a collection without documents. */
     public static void addReady(
             Views views, Term term, CollectionEntry collection, IndexDefinition definition, ChangeList changes) {
+        DefinitionLimit.check(views.catalog(), definition.toDocument());
         IndexEntry index = new IndexEntry(
                 term.nextIdent(), StoredFormat.assignHash(views, collection, definition), IndexEntry.State.READY, 0);
         changes.catalog(new CatalogChange.PutIndex(collection.ident(), index));

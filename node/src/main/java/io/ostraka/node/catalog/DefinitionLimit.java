@@ -1,0 +1,37 @@
+package io.ostraka.node.catalog;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.ParsedSize;
+import org.jspecify.annotations.NullMarked;
+
+/** Limits the views, validators and index definitions of a catalog, which stay in memory and are loaded at every start. */
+@NullMarked
+public final class DefinitionLimit {
+    private static final long MAX_BYTES = MemoryBudget.HEAP.capacity() / 2;
+
+    /** Ordinary options and indexes are always accepted. */
+    private static final long EXEMPT_BYTES = 64 << 10;
+
+    private DefinitionLimit() {}
+
+    /** Throws ExceededMemoryLimit if the catalog has no room for these collection options or this index. */
+    public static void check(Catalog catalog, RawDocument definition) {
+        long total = ParsedSize.of(definition);
+        if (total <= EXEMPT_BYTES) {
+            return;
+        }
+        for (CollectionEntry entry : catalog.all()) {
+            total += ParsedSize.of(RawDocument.of(entry.options()));
+            for (IndexEntry index : entry.indexes()) {
+                total += ParsedSize.of(index.definition().toDocument());
+            }
+        }
+        if (total > MAX_BYTES) {
+            throw ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
+                    "Views, validators and index definitions would need about %d bytes, but the limit is %d. Drop or shorten some, or give the server a larger heap.",
+                    total, MAX_BYTES);
+        }
+    }
+}
