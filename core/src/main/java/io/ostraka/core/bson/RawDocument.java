@@ -1,5 +1,6 @@
 package io.ostraka.core.bson;
 
+import io.ostraka.core.error.ErrorCode;
 import java.util.Arrays;
 import org.bson.BsonBinaryWriter;
 import org.bson.BsonDocument;
@@ -44,6 +45,11 @@ public final class RawDocument {
         BasicOutputBuffer buffer = new BasicOutputBuffer(256);
         try (BsonBinaryWriter writer = new BsonBinaryWriter(buffer)) {
             CODEC.encode(writer, document, EncoderContext.builder().build());
+        } catch (org.bson.BsonSerializationException e) {
+            // Stages can nest a document further each time. The library has no exception type for its depth limit.
+            throw String.valueOf(e.getMessage()).startsWith("Maximum serialization depth")
+                    ? ErrorCode.OVERFLOW.because("A computed document exceeds the maximum nesting depth")
+                    : e;
         }
         return new RawDocument(buffer.toByteArray(), 0);
     }
