@@ -1,6 +1,7 @@
 package io.ostraka.query.plan;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.memory.ParsedSize;
 import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.query.filter.Filter;
@@ -20,20 +21,39 @@ public final class PlanMemory {
     private static final long INTERVAL_BYTES = 32;
     private static final long EXEMPT_BYTES = 16 << 10;
     private static final long MERGE_BYTES_MAX = 8 << 20;
+    private static final long CANDIDATE_BYTES_MAX = MemoryBudget.HEAP.cacheBytes();
     private static final int FEW_SCANS = 3;
 
     private long bytes;
 
     PlanMemory() {}
 
-    /** Charges the bounds of one more candidate or {@code $or} branch. */
+    /** Charges the bounds of one more branch of a plan. */
     void add(IndexBounds bounds) {
+        count(bounds);
+        hold();
+    }
+
+    /** Charges the bounds of one more candidate. Returns false if the candidates are too large to compare. */
+    boolean tryAdd(IndexBounds bounds) {
+        count(bounds);
+        if (bytes > CANDIDATE_BYTES_MAX) {
+            return false;
+        }
+        hold();
+        return true;
+    }
+
+    private void count(IndexBounds bounds) {
         for (IndexKeyRange range : bounds.ranges()) {
             bytes += RANGE_BYTES + range.low().length + range.high().length;
         }
         for (Intervals field : bounds.fields()) {
             bytes += INTERVAL_BYTES * field.list().size();
         }
+    }
+
+    private void hold() {
         if (bytes > EXEMPT_BYTES) {
             QueryMemory.current().checkInterrupted();
             QueryMemory.current().holdExpansion(bytes);

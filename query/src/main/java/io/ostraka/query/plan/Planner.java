@@ -34,6 +34,9 @@ public final class Planner {
     /** Plans by one index each that are compared. */
     private static final int CANDIDATES_MAX = 12;
 
+    private static final Comparator<Candidate> LIKELIEST_FIRST =
+            Comparator.comparingInt(Candidate::score).reversed().thenComparingInt(Candidate::width);
+
     private final FindQuery query;
     private final Optional<Set<FieldPath>> shardKey;
     private final QueryLimits limits;
@@ -198,16 +201,17 @@ public final class Planner {
                         }
                     }
                     if (candidate.bounds().bounded() > 0 || candidate.isSorted()) {
-                        // The request's own charge covers one candidate.
-                        if (!usable.isEmpty() || candidate.bounds().bounded() > 1) {
-                            memory.add(candidate.bounds());
-                        }
                         usable.add(candidate);
+                        if (!memory.tryAdd(candidate.bounds())) {
+                            // The request's own charge covers one large candidate.
+                            usable.sort(LIKELIEST_FIRST);
+                            usable.subList(1, usable.size()).clear();
+                        }
                     }
                 }
             }
         }
-        usable.sort(Comparator.comparingInt(Candidate::score).reversed().thenComparingInt(Candidate::width));
+        usable.sort(LIKELIEST_FIRST);
         if (!usable.isEmpty() && usable.getFirst().score() >= Candidate.ONE_DOCUMENT) {
             return List.of(over(usable.getFirst()));
         }
