@@ -25,6 +25,7 @@ public final class Main {
             Usage: ostraka bench load [OPTION ...]      load over the official Java driver; --help lists the options
                    ostraka bench compare DIR [SHAPE [ORDERS [PATTERN]]]  48 workloads beside the MongoDB in DIR; SHAPE is member, replicas or shards
                    ostraka bench concurrent DIR [SHAPE [ORDERS [WARM_UP]]]  single operations from 16 threads beside MongoDB
+                   ostraka bench contention DIR [SHAPE]  point reads during 50 CPU-bound queries, beside MongoDB
                    ostraka bench rebalance DIR [shards ORDERS]  migration and resharding beside MongoDB
                    ostraka bench rocks [SECONDS]        RocksDB alone: the limit of the storage
                    ostraka bench replication [SECONDS]  inserts in one process: one member, one on Raft, three
@@ -62,7 +63,7 @@ public final class Main {
             case "routing-memory" -> RoutingMemory.run();
             case "transactions" -> TransactionBench.run(Arrays.asList(rest));
             case "security" -> SecurityBench.run(Arrays.stream(rest).findFirst().map(Path::of));
-            case "compare", "concurrent", "rebalance" -> CompareCommand.run(what, Arrays.asList(rest));
+            case "compare", "concurrent", "contention", "rebalance" -> CompareCommand.run(what, Arrays.asList(rest));
             case "backup" -> BackupBench.run(Arrays.asList(rest));
             case "hedging" -> HedgingBench.run();
             case "scale" -> ScaleBench.run();

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Runs the benchmarks {@code compare}, {@code concurrent} and {@code rebalance}. */
+/** Runs the benchmarks {@code compare}, {@code concurrent}, {@code contention} and {@code rebalance}. */
 @NullMarked
 public final class CompareCommand {
     private CompareCommand() {}
@@ -32,12 +32,16 @@ public final class CompareCommand {
         }
         try (ProcessCluster ostraka = new ProcessCluster(Optional.empty());
                 ProcessCluster mongodb = new ProcessCluster(Optional.of(Path.of(arguments.getFirst())))) {
+            if (!benchmark.equals("contention")) {
+                ostraka.precompile();
+            }
             Deployment ours = Deployment.start(ostraka, shape);
             Deployment theirs = Deployment.start(mongodb, shape);
             for (int size : sizes) {
                 switch (benchmark) {
                     case "concurrent" ->
                         ConcurrentComparison.run(ours, theirs, size, Integer.parseInt(argument(arguments, 3, "60")));
+                    case "contention" -> ContentionComparison.run(ours, theirs, size);
                     case "rebalance" -> new Comparison(ours, theirs).moveData(size);
                     default ->
                         new Comparison(ours, theirs)

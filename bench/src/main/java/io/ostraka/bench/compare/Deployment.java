@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
 record Deployment(ProcessCluster processes, MongoClient client, boolean sharded) {
     static Deployment start(ProcessCluster processes, String shape) throws IOException {
         String[] cache = {"--wiredTigerCacheSizeGB", "1"};
-        processes.precompile();
+
         long start = System.nanoTime();
         MongoClient client = switch (shape) {
             case "member" -> processes.startUnsharded(1, cache);

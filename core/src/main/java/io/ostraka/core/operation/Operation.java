@@ -237,7 +237,8 @@ public final class Operation {
                 startedNanos,
                 new KillSignal(killed),
                 writes,
-                new OperationStats());
+                new OperationStats(),
+                new TimeSlice(deadline.clock(), startedNanos));
     }
 
     private Operation(
@@ -250,7 +251,8 @@ public final class Operation {
             long startedNanos,
             KillSignal mark,
             OperationWrites writes,
-            OperationStats examined) {
+            OperationStats examined,
+            TimeSlice slice) {
         this.writes = writes;
         this.examined = examined;
         this.id = id;
@@ -261,12 +263,12 @@ public final class Operation {
         this.deadline = deadline;
         this.startedNanos = startedNanos;
         this.mark = mark;
-        this.slice = new TimeSlice(deadline.clock(), startedNanos);
+        this.slice = slice;
     }
 
     /** Creates a nested command, such as a pipeline's write, that shares this operation's kill signal and deadline. */
     public Operation part(String name, RawDocument body, Options ofPart) {
-        return new Operation(id, client, name, body, ofPart, deadline, startedNanos, mark, writes, examined);
+        return new Operation(id, client, name, body, ofPart, deadline, startedNanos, mark, writes, examined, slice);
     }
 
     /** Returns a copy without a deadline, for commands whose {@code maxTimeMS} is an await time. */
@@ -281,7 +283,8 @@ public final class Operation {
                 startedNanos,
                 mark,
                 writes,
-                examined);
+                examined,
+                slice);
     }
 
     /** Returns a copy with its own kill signal, for a request that can be cancelled alone. */
@@ -301,7 +304,8 @@ public final class Operation {
                 until.clock().nanos(),
                 mark,
                 new OperationWrites(),
-                new OperationStats());
+                new OperationStats(),
+                new TimeSlice(until.clock(), until.clock().nanos()));
     }
 
     /** The memory reserved by the request on whose thread this operation was created. */
@@ -428,7 +432,9 @@ public final class Operation {
     public boolean waitFor(CompletableFuture<?> future, long nanosAtMost) {
         try {
             if (!future.isDone()) {
+                slice.release();
                 mark.await(future, deadline.clock(), Math.min(nanosAtMost, deadline.nanosLeft()));
+                slice.restart();
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -488,5 +494,10 @@ public final class Operation {
             throw INTERRUPTED.because("operation was interrupted");
         }
         slice.used();
+    }
+
+    /** Lets the next long operation run. */
+    void releaseCpu() {
+        slice.release();
     }
 }

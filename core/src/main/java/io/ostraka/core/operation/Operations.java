@@ -27,6 +27,7 @@ public final class Operations {
 
     public void end(Operation operation) {
         running.remove(operation.id());
+        operation.releaseCpu();
     }
 
     /** Sets the source of the background operations that {@code $currentOp} lists. */
