@@ -1,5 +1,6 @@
 package io.ostraka.replication;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -18,6 +19,11 @@ public interface ReplicatedState {
     /** The position of the last entry applied, as it is stored. */
     LogPosition applied();
 
+    /** The furthest position that this member is known to have applied. After a crash it can exceed {@link #applied}. */
+    default LogPosition highestApplied() {
+        return applied();
+    }
+
     /**
      * Takes a place in the log of a new incarnation as the one it has reached; what it holds stays. For a group that is
      * made anew from this state.
@@ -32,6 +38,14 @@ public interface ReplicatedState {
 
     /** Writes all of it, with its position, to a folder that does not exist yet. */
     void save(Path folder);
+
+    /** Whether the disk has room for more entries. Runs concurrently with the other methods, and does not block. */
+    default boolean hasRoom() {
+        return true;
+    }
+
+    /** Throws if a file that {@link #save} wrote is damaged. Runs concurrently with the other methods. */
+    default void verifySaved(Path file) throws IOException {}
 
     /** Replaces all of it by what {@link #save} wrote; the folder stays as it is. Readers are told that they ended. */
     void restore(Path folder);

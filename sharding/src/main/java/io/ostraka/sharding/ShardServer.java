@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 
 import io.ostraka.command.admin.RefreshCounters;
 import io.ostraka.command.dispatch.Command;
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -16,6 +17,7 @@ import io.ostraka.sharding.loop.ClientLoad;
 import io.ostraka.sharding.mover.MoveLimits;
 import io.ostraka.sharding.mover.Mover;
 import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.remote.ReplicaSetProbe;
 import io.ostraka.sharding.reshard.Resharder;
 import io.ostraka.sharding.shard.AbandonedBlocks;
 import io.ostraka.sharding.shard.AddressNews;
@@ -74,6 +76,7 @@ public final class ShardServer implements AutoCloseable {
     private final Member member;
     private final AtomicReference<ShardIdentity> identity = new AtomicReference<>();
     private final Clock clock;
+    private final ClusterClient client;
     private final ShardGuard guard;
     private final ConfigLink config;
     private final PlacementCommands placement;
@@ -91,6 +94,7 @@ public final class ShardServer implements AutoCloseable {
     public ShardServer(Parts parts) {
         member = parts.member();
         clock = parts.clock();
+        client = parts.client();
         duty = member.internal("shard", Deadline.never(clock));
         duty.kill(NOT_WRITABLE_PRIMARY.because("not primary"));
         guard = parts.guard();
@@ -264,6 +268,16 @@ public final class ShardServer implements AutoCloseable {
                 return null;
             });
             identity.set(mine);
+        }
+
+        @Override
+        public ReplicaSetProbe probe() {
+            return new ReplicaSetProbe((host, deadline) -> client.run(
+                            host,
+                            "admin",
+                            new RawBuilder().put("hello", 1).build(),
+                            Operation.ofProcess("hello", "admin", deadline))
+                    .toBson());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ostraka.storage;
 
 import io.ostraka.core.file.Durable;
+import io.ostraka.core.file.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -52,7 +53,7 @@ public final class DataFolder implements AutoCloseable {
     public static DataFolder open(Path path, String program, Supplier<Stamp> fresh) {
         FileChannel channel = null;
         try {
-            Files.createDirectories(path);
+            PrivateFiles.createDirectory(path);
             channel = FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             FileLock lock = tryLock(path, channel);
             Stamp stamp = stamp(path, program, fresh);
@@ -186,12 +187,7 @@ public final class DataFolder implements AutoCloseable {
 
     /** Free bytes on the disk of this folder. */
     public long freeBytes() {
-        try {
-            FileStore store = Files.getFileStore(path);
-            return store.getUsableSpace();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return path.toFile().getUsableSpace();
     }
 
     @Override

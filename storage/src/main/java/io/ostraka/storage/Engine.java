@@ -14,12 +14,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BooleanSupplier;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
@@ -60,6 +63,7 @@ public final class Engine implements AutoCloseable {
     private final ReentrantReadWriteLock use = new ReentrantReadWriteLock();
     private final Set<RecordWatch> watches = new CopyOnWriteArraySet<>();
     private final IdleWalks idle;
+    private final StoreFiles files = new StoreFiles(this);
     private final AtomicInteger compactions = new AtomicInteger();
     private volatile boolean closed;
     private volatile boolean shuttingDown;
@@ -176,6 +180,7 @@ public final class Engine implements AutoCloseable {
                     loggedElsewhere || journal == Journal.ELSEWHERE ? unlogged : synced, batch, awaitDurable);
             watches.forEach(watch -> watch.wrote(batch));
             idle.wrote(batch.sizeBytes());
+            files.wrote(batch.sizeBytes());
             return sequence;
         } catch (RocksDBException e) {
             throw fail("Cannot write to the store in " + folder, e);
@@ -236,6 +241,7 @@ public final class Engine implements AutoCloseable {
 
     /** Copies the database, mostly by links, to a folder that does not exist yet. */
     public void checkpoint(Path folder) {
+        files.checkNotFrozen("create a checkpoint");
         use.readLock().lock();
         try {
             check();
@@ -249,21 +255,41 @@ public final class Engine implements AutoCloseable {
         }
     }
 
-    /** Whether files that are needed no more stay on the disk, for who copies them. */
-    public void keepFiles(boolean keep) {
+    /** Creates a checkpoint that nothing will modify, and records its manifest so that damage is detected. */
+    public void sealedCheckpoint(Path target) {
+        checkpoint(target);
+        StoreIntegrity.recordClosed(target);
+    }
+
+    public StoreFiles files() {
+        return files;
+    }
+
+    @FunctionalInterface
+    interface NativeCall<T> {
+        T call(StoreHandles store) throws RocksDBException, IOException;
+    }
+
+    /** Runs a call while the store cannot be closed or replaced. An error does not stop the store. */
+    <T> T withStore(String action, NativeCall<T> call) {
         use.readLock().lock();
         try {
             check();
-            if (keep) {
-                opened.database().disableFileDeletions();
-            } else {
-                opened.database().enableFileDeletions();
-            }
-        } catch (RocksDBException e) {
-            throw new StorageFailure("Cannot enable or disable file deletion", e);
+            return call.call(opened);
+        } catch (RocksDBException | IOException e) {
+            throw new StorageFailure("Cannot " + action + " in " + folder, e);
         } finally {
             use.readLock().unlock();
         }
+    }
+
+    /** Returns a condition that holds once no snapshot sees a state older than the current one. */
+    public BooleanSupplier olderSnapshotsClosed() {
+        return withStore("read the sequence number", store -> {
+            long sequence = store.database().getLatestSequenceNumber();
+            RocksDB database = store.database();
+            return () -> !database.isOwningHandle() || views.stream().allMatch(view -> view.sequence() >= sequence);
+        });
     }
 
     /** Writes all memtables to files, all families together. */
@@ -309,13 +335,17 @@ public final class Engine implements AutoCloseable {
 
     /** Writes a range of keys anew without what was deleted. Ends early where this is closed meanwhile. */
     public void compact(Family family, byte[] from, byte[] to) {
+        files.checkNotFrozen("compact");
         use.readLock().lock();
-        try {
+        try (CompactRangeOptions options = new CompactRangeOptions()
+                .setExclusiveManualCompaction(false)
+                .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized)) {
             compactions.incrementAndGet();
             check();
-            opened.database().compactRange(handle(family), from, to);
+            opened.database().compactRange(handle(family), from, to, options);
+            idle.closeAll();
         } catch (RocksDBException e) {
-            if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete) {
+            if (!shuttingDown && (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete)) {
                 throw fail("Cannot compact the store in " + folder, e);
             }
         } finally {
@@ -402,6 +432,7 @@ public final class Engine implements AutoCloseable {
     @Override
     public void close() {
         shuttingDown = true;
+        files.unfreeze();
         flushForShutdown();
         endCompactions();
         use.writeLock().lock();

@@ -58,7 +58,7 @@ public final class JournalReader {
                 LogEvent.log(
                         LOG.atWarn(),
                         20_000_486,
-                        "Discarding the incomplete final record of journal {journal}",
+                        "Journal {journal} ends with invalid data. If the file was damaged rather than torn by a crash, any number of writes at its end may be lost",
                         reader.invalid);
             }
             return !segments.isEmpty();
@@ -131,7 +131,7 @@ public final class JournalReader {
                     ? corrupt(invalid)
                     : StoreIntegrity.damaged(
                             segment,
-                            "does not continue the store: the *.journal file with entry " + nextIndex
+                            "does not continue the store: the *.journal or *.log file with entry " + nextIndex
                                     + " is missing or truncated");
         }
     }

@@ -33,7 +33,13 @@ final class JournalScanner {
     private JournalScanner() {}
 
     static Result scan(Path file) throws IOException {
+        return scan(file, 0);
+    }
+
+    /** Scans a file whose first {@code syncedBytes} were synced and therefore cannot be torn. */
+    static Result scan(Path file, long syncedBytes) throws IOException {
         boolean invalid = false;
+        long blockOffset = 0;
         try (InputStream in = Files.newInputStream(file)) {
             for (byte[] block = in.readNBytes(BLOCK_BYTES); block.length > 0; block = in.readNBytes(BLOCK_BYTES)) {
                 int offset = 0;
@@ -49,10 +55,13 @@ final class JournalScanner {
                         offset += HEADER_BYTES + length;
                     } else if (isValid(block, offset, block.length - offset - HEADER_BYTES)) {
                         return Result.CORRUPT; // A complete fragment with a corrupt length.
+                    } else if (blockOffset + offset < syncedBytes) {
+                        return Result.CORRUPT;
                     } else {
                         invalid = true;
                     }
                 }
+                blockOffset += block.length;
             }
         }
         return invalid ? Result.TORN_TAIL : Result.INTACT;

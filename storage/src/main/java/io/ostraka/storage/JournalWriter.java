@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A write-ahead log of consecutively numbered entries, for batches that bypass RocksDB's. A segment is reused once the
- * table files contain its entries. After a crash, {@link JournalReader} returns the rest. Not thread-safe.
+ * table files contain its entries. After a crash, {@link JournalReader} returns the rest. Only {@link #trim} may run beside other calls.
  */
 @NullMarked
 public final class JournalWriter {
@@ -66,7 +66,7 @@ public final class JournalWriter {
 
     /** Appends one record with consecutive entries and syncs it. Consumes the buffers, which must be on the heap. */
     public void append(long firstIndex, int entries, List<ByteBuffer> body) {
-        Check.that(segments.isEmpty() || firstIndex == nextIndex, "journal entries are consecutive");
+        Check.that(nextIndex == 0 || firstIndex == nextIndex, "journal entries are consecutive");
         try {
             JournalSegment segment = current;
             if (segment == null || segment.usedBytes() >= segmentBytes) {
@@ -79,7 +79,7 @@ public final class JournalWriter {
         }
     }
 
-    private JournalSegment startSegment(long firstIndex) throws IOException {
+    private synchronized JournalSegment startSegment(long firstIndex) throws IOException {
         closeSegment();
         JournalSegment segment = JournalSegment.create(takeSpare(), path(firstIndex), firstIndex, buffer);
         current = segment;
@@ -90,7 +90,7 @@ public final class JournalWriter {
 
     /** Returns the oldest segment if it is obsolete, or else a new file. Keeps the journal near its limit. */
     private Path takeSpare() throws IOException {
-        long flushed = segments.size() < 2 ? 0 : flushedIndex.getAsLong();
+        long flushed = recordFlushed();
         while (segments.size() > maxSegments && segments.get(2) <= flushed + 1) {
             Files.delete(path(segments.removeFirst()));
         }
@@ -101,6 +101,28 @@ public final class JournalWriter {
             engine.startFlush();
         }
         return directory.resolve(UNNAMED);
+    }
+
+    /** Returns the index up to which segments may be discarded. */
+    private long recordFlushed() {
+        if (segments.size() < 2) {
+            return 0;
+        }
+        long flushed = flushedIndex.getAsLong();
+        engine.files().recordManifest();
+        return flushed;
+    }
+
+    /** Deletes the obsolete segments that are kept for reuse. */
+    public synchronized void trim() {
+        long flushed = current == null ? 0 : recordFlushed();
+        try {
+            while (segments.size() >= 2 && segments.get(1) <= flushed + 1) {
+                Files.delete(path(segments.removeFirst()));
+            }
+        } catch (IOException e) {
+            throw new StorageFailure("Cannot trim the journal in " + directory, e);
+        }
     }
 
     /** Removes the last record, whose batch has failed, so that it cannot fail every recovery too. Ends appending. */
@@ -124,7 +146,7 @@ public final class JournalWriter {
         }
     }
 
-    private void closeSegment() throws IOException {
+    private synchronized void closeSegment() throws IOException {
         JournalSegment segment = current;
         current = null;
         if (segment != null) {
@@ -135,6 +157,7 @@ public final class JournalWriter {
     /** Flushes the engine and then deletes its journal, which must be closed. */
     public static void flushAndDelete(Engine engine) {
         engine.flush();
+        engine.files().recordManifest();
         Path directory = engine.folder();
         try {
             Directories.delete(directory.resolve(NEWEST));

@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -30,17 +31,24 @@ public final class SpillFolder implements AutoCloseable {
 
     private final Path path;
     private final long bytesMax;
+    private final LongConsumer admission;
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong files = new AtomicLong();
 
-    private SpillFolder(Path path, long bytesMax) {
+    private SpillFolder(Path path, long bytesMax, LongConsumer admission) {
+        this.admission = admission;
         this.path = path;
         this.bytesMax = bytesMax;
     }
 
     /** Opens the folder within a data folder; what another run has left in it goes. */
     public static SpillFolder open(Path dataFolder, long bytesMax) {
-        SpillFolder folder = new SpillFolder(dataFolder.resolve(NAME), bytesMax);
+        return open(dataFolder, bytesMax, _ -> {});
+    }
+
+    /** Opens the directory. {@code admission} receives the size of each write, and throws to reject it. */
+    public static SpillFolder open(Path dataFolder, long bytesMax, LongConsumer admission) {
+        SpillFolder folder = new SpillFolder(dataFolder.resolve(NAME), bytesMax, admission);
         folder.empty();
         return folder;
     }
@@ -90,6 +98,7 @@ public final class SpillFolder implements AutoCloseable {
     }
 
     private boolean take(long more) {
+        admission.accept(more);
         if (bytes.addAndGet(more) > bytesMax) {
             bytes.addAndGet(-more);
             return false;

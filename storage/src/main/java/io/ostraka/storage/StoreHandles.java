@@ -1,6 +1,8 @@
 package io.ostraka.storage;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -39,6 +41,8 @@ record StoreHandles(
     /** Pinned because checkpoints are sent to members that may run an older RocksDB. */
     static final int TABLE_FORMAT = 6;
 
+    static final long MAX_COMPACTION_BYTES = 1L << 30;
+
     /** Writes a batch and returns its last sequence number. Serialized, so that the caches know the first in advance. */
     synchronized long write(WriteOptions how, Batch batch, Runnable awaitDurable) throws RocksDBException {
         boolean written = false;
@@ -60,7 +64,7 @@ record StoreHandles(
         }
     }
 
-    private ColumnFamilyHandle handle(Family family) {
+    ColumnFamilyHandle handle(Family family) {
         return Objects.requireNonNull(handles.get(family));
     }
 
@@ -95,12 +99,13 @@ record StoreHandles(
             }
             try {
                 StoreIntegrity.verifyTables(folder, store, limits.verifyBytes());
+                StoreIntegrity.recordOpen(folder, store);
             } catch (RocksDBException | IOException e) {
                 all.forEach(ColumnFamilyHandle::close);
                 store.close();
                 throw e;
             }
-            StoreIntegrity.recordOpen(folder);
+
             return new StoreHandles(
                     store,
                     handles,
@@ -112,7 +117,8 @@ record StoreHandles(
                     new DirectEncoder());
         } catch (RocksDBException | IOException e) {
             closeAll(options);
-            throw new StorageFailure("the database in " + folder + " cannot be opened", e);
+            throw new StorageFailure(
+                    "the database in " + folder + " cannot be opened", StoreIntegrity.nameDamagedTable(folder, e));
         }
     }
 
@@ -125,13 +131,20 @@ record StoreHandles(
                 .setWriteBufferManager(resources.writeBuffers())
                 .setMaxBackgroundJobs(limits.backgroundJobs())
                 .setMaxTotalWalSize(limits.journalBytes())
-                .setMaxOpenFiles(256)
+                .setMaxOpenFiles(maxOpenFiles())
                 // The disk starts writing a large batch while the rest of it is still being checksummed.
                 .setWalBytesPerSync(256 << 10)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(2)
                 .setStatsDumpPeriodSec(0)
                 .setStatsPersistPeriodSec(0);
+    }
+
+    /** Leaves three quarters of the process's file descriptors to connections. */
+    private static int maxOpenFiles() {
+        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                ? Math.clamp(unix.getMaxFileDescriptorCount() / 4, 256, 65_536)
+                : 4_096;
     }
 
     private static ColumnFamilyOptions familyOptions(
@@ -142,7 +155,10 @@ record StoreHandles(
                 .setCacheIndexAndFilterBlocks(true)
                 .setCacheIndexAndFilterBlocksWithHighPriority(true)
                 .setPinL0FilterAndIndexBlocksInCache(true)
-                .setIndexType(IndexType.kBinarySearch)
+                // A large store's indexes and filters exceed the cache, so a read must load only a part of them.
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true)
+                .setPinTopLevelIndexAndFilter(true)
                 .setBlockSize(family == Family.OPLOG ? 32 << 10 : 8 << 10);
         // Indexes and the oplog are read by seeks, which do not use a filter.
         if (family == Family.RECORDS || family == Family.META) {
@@ -158,6 +174,7 @@ record StoreHandles(
                     .setTableFormatConfig(table)
                     .setWriteBufferSize(resources.limits().memtableBytes())
                     .setMaxWriteBufferNumber(3)
+                    .setMaxCompactionBytes(MAX_COMPACTION_BYTES)
                     // Each index seek visits every level 0 file, while record reads have a cache and a filter.
                     .setLevel0FileNumCompactionTrigger(
                             family == Family.RECORDS || family == Family.OPLOG ? 12 : IndexCompaction.LEVEL_0_FILES)

@@ -1,6 +1,7 @@
 package io.ostraka.storage;
 
 import io.ostraka.core.file.Directories;
+import io.ostraka.core.file.Durable;
 import io.ostraka.core.log.LogEvent;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class StoreIntegrity {
     private static final Logger LOG = LoggerFactory.getLogger(StoreIntegrity.class);
 
-    /** The manifest's name and length when the store was last opened or closed. Advisory, so it is not synced. */
+    /** The manifest's name and synced length. It is made durable before any part of the journal is discarded. */
     private static final String MANIFEST_LENGTH = "ostraka.manifest";
 
     /** Exists from a storage failure until the table files have been verified. */
@@ -45,10 +46,14 @@ final class StoreIntegrity {
         boolean known = recorded.length == 3
                 && recorded[0].equals(String.valueOf(manifest.getFileName()))
                 && recorded[1].matches("\\d{1,18}");
+        if (recorded.length == 3
+                && manifestNumber(recorded[0]) > manifestNumber(String.valueOf(manifest.getFileName()))) {
+            throw damaged(directory.resolve("CURRENT"), "is outdated: " + MANIFEST_LENGTH + " names " + recorded[0]);
+        }
         if (known && Files.size(manifest) < Long.parseLong(recorded[1])) {
             throw damaged(manifest, "is shorter than recorded in " + MANIFEST_LENGTH);
         }
-        JournalScanner.Result state = JournalScanner.scan(manifest);
+        JournalScanner.Result state = JournalScanner.scan(manifest, known ? Long.parseLong(recorded[1]) : 0);
         if (state == JournalScanner.Result.CORRUPT
                 || (state == JournalScanner.Result.TORN_TAIL && known && recorded[2].equals("closed"))) {
             throw damaged(manifest, "is corrupt");
@@ -57,6 +62,10 @@ final class StoreIntegrity {
             throw damaged(directory, "has lost its journal (*.log)");
         }
         checkJournals(journals);
+    }
+
+    private static long manifestNumber(String name) {
+        return name.matches("MANIFEST-\\d{1,18}") ? Long.parseLong(name.substring("MANIFEST-".length())) : 0;
     }
 
     private static void checkJournals(List<Path> journals) throws IOException {
@@ -70,7 +79,7 @@ final class StoreIntegrity {
                 LogEvent.log(
                         LOG.atWarn(),
                         20_000_067,
-                        "Discarding the incomplete final record of journal {journal}",
+                        "Journal {journal} ends with invalid data. If the file was damaged rather than torn by a crash, any number of writes at its end may be lost",
                         journal);
             } else if (state != JournalScanner.Result.INTACT) {
                 throw damaged(journal, "is corrupt, and starting would discard acknowledged writes");
@@ -91,20 +100,26 @@ final class StoreIntegrity {
         return manifest;
     }
 
-    static void recordOpen(Path directory) {
-        recordManifest(directory, "open");
+    /** Durably records how much of an open store's manifest is synced. */
+    static void recordOpen(Path directory, RocksDB store) throws IOException, RocksDBException {
+        RocksDB.LiveFiles live = store.getLiveFiles(false);
+        String manifest = live.files.stream()
+                .filter(name -> name.startsWith("/MANIFEST-"))
+                .findFirst()
+                .orElseThrow();
+        String line = manifest.substring(1) + " " + live.manifestFileSize + " open";
+        if (!line.equals(text(directory.resolve(MANIFEST_LENGTH)))) {
+            Durable.replace(directory.resolve(MANIFEST_LENGTH), line);
+        }
     }
 
+    /** Records the manifest of a closed store or a checkpoint. */
     static void recordClosed(Path directory) {
-        recordManifest(directory, "closed");
-    }
-
-    private static void recordManifest(Path directory, String state) {
         try {
             Path manifest = manifest(directory);
-            // A compaction may be appending to an open manifest, so only a closed one has a durable length.
-            long length = state.equals("closed") ? Files.size(manifest) : 0;
-            Files.writeString(directory.resolve(MANIFEST_LENGTH), manifest.getFileName() + " " + length + " " + state);
+            Durable.replace(
+                    directory.resolve(MANIFEST_LENGTH),
+                    manifest.getFileName() + " " + Files.size(manifest) + " closed");
         } catch (IOException e) {
             LogEvent.log(LOG.atWarn(), 20_000_066, "Cannot record the manifest length in {directory}", directory, e);
         }
@@ -132,6 +147,27 @@ final class StoreIntegrity {
                 throw failure;
             }
             Directories.delete(directory.resolve(FAILED));
+        }
+    }
+
+    /** RocksDB reports some damage to a table file without its name, or blames the manifest. */
+    static Exception nameDamagedTable(Path directory, Exception failure) {
+        Throwable cause = failure instanceof RocksDBException ? failure : failure.getCause();
+        if (!(cause instanceof RocksDBException rocks)
+                || rocks.getStatus() == null
+                || rocks.getStatus().getCode() != org.rocksdb.Status.Code.Corruption
+                || String.valueOf(failure.getMessage()).contains(".sst")) {
+            return failure;
+        }
+        Path current = directory;
+        try {
+            for (Path table : Directories.list(directory, TABLES)) {
+                current = table;
+                TableFiles.verifyUnmapped(table);
+            }
+            return failure;
+        } catch (IOException e) {
+            return damaged(current, "is unreadable (" + failure.getMessage() + ")");
         }
     }
 

@@ -39,8 +39,22 @@ public final class TableFiles {
 
     /** Checks the block checksums that were computed when the file was written. */
     public static void verify(Path table) throws IOException {
+        verify(table, true);
+    }
+
+    /** Verifies a file inside a server, where an unreadable sector of a mapped file would kill the process. */
+    public static void verifyUnmapped(Path table) throws IOException {
+        verify(table, false);
+    }
+
+    /** Verifies the manifest of a checkpoint. */
+    public static void verifyManifest(Path checkpoint) throws IOException {
+        StoreIntegrity.check(checkpoint);
+    }
+
+    private static void verify(Path table, boolean mapped) throws IOException {
         NativeLibrary.load();
-        try (Options options = new Options().setAllowMmapReads(true);
+        try (Options options = new Options().setAllowMmapReads(mapped);
                 SstFileReader reader = new SstFileReader(options)) {
             reader.open(table.toString());
             reader.verifyChecksum();

@@ -55,7 +55,7 @@ class ChangesAtTheSameTimeTest {
      * index that the shard key needs.
      */
     private static final Set<Integer> EXPECTED =
-            Set.of(2, 20, 23, 26, 27, 48, 72, 73, 85, 86, 87, 96, 117, 118, 125, 276, 361, 370);
+            Set.of(2, 20, 23, 26, 27, 48, 72, 73, 85, 86, 87, 96, 117, 118, 125, 276, 361, 370, 12587);
 
     private final long seed = System.nanoTime();
     private final Map<String, String> unexpected = new ConcurrentHashMap<>();

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Damages each file of a member in turn. The member either starts with all its data or names the file. */
+/** Torn writes, a lost store, and damage while a member runs. {@link DamageMatrixTest} damages each file in turn. */
 class DamagedDirectoryTest {
     private static final int DOCUMENTS = 60;
     private static final Namespace NAMESPACE = new Namespace("d", "c");
@@ -57,25 +57,6 @@ class DamagedDirectoryTest {
     @AfterEach
     void close() {
         resources.close();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void damageIsRepairedOrNamed(boolean raft) throws IOException {
-        Path image = crashImage(raft);
-        List<Path> files = files(image).stream()
-                .filter(file -> image.resolve(file).toFile().length() > 0)
-                .toList();
-        assertThat(files).hasSizeGreaterThan(8);
-        for (Path file : files) {
-            Path copy = copy(image, "damaged");
-            byte[] bytes = Files.readAllBytes(copy.resolve(file));
-            bytes[usedLength(bytes) * 3 / 10] ^= 0x10;
-            Files.write(copy.resolve(file), bytes);
-            assertWholeOrNamed(copy, file.getFileName().toString());
-            Files.delete(copy(image, "damaged").resolve(file));
-            assertWholeOrNamed(copy, file.getFileName().toString().replaceAll("^\\d+|\\d+$", ""));
-        }
     }
 
     @ParameterizedTest
@@ -154,14 +135,6 @@ class DamagedDirectoryTest {
         }
     }
 
-    private void assertWholeOrNamed(Path directory, String name) {
-        try {
-            assertThat(count(directory)).as(name).isEqualTo(DOCUMENTS);
-        } catch (RuntimeException refused) {
-            assertThat(refused).hasMessageContaining(name);
-        }
-    }
-
     private long count(Path directory) {
         try (MemberProcess process = start(directory, true)) {
             Member member = process.member();
@@ -190,8 +163,8 @@ class DamagedDirectoryTest {
                 Awaiting.await(member.member()::isLeader);
             }
             insert(client);
-            member.member().engine().keepFiles(true);
-            return copy(root.resolve("live"), "image");
+
+            return LocalMembers.crashImage(member, root.resolve("image"));
         }
     }
 
@@ -221,16 +194,6 @@ class DamagedDirectoryTest {
                         OplogTruncator.Limits.DEFAULT,
                         0,
                         Balancer.Limits.DEFAULT));
-    }
-
-    private Path copy(Path source, String name) throws IOException {
-        Path target = root.resolve(name);
-        Directories.delete(target);
-        for (Path file : files(source)) {
-            Files.createDirectories(target.resolve(file).getParent());
-            Files.copy(source.resolve(file), target.resolve(file));
-        }
-        return target;
     }
 
     private static List<Path> files(Path directory) throws IOException {

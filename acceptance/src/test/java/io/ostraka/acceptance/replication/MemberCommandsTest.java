@@ -120,7 +120,7 @@ class MemberCommandsTest {
                 fails(20, () -> admin(secondary, "{replSetSyncFrom: '" + members.host(third) + "'}"));
                 fails(72, () -> admin(secondary, "{replSetSyncFrom: '" + members.host(other) + "'}"));
                 fails(74, () -> admin(secondary, "{replSetSyncFrom: 'elsewhere:1'}"));
-                fails(10107, () -> admin(secondary, "{fsync: 1, lock: true}"));
+
                 assertThat(admin(secondary, "{fsync: 1}")).containsEntry("numFiles", 1);
                 MongoCollection<Document> things = set.getDatabase("d").getCollection("things");
                 for (int i = 0; i < 10; i++) {

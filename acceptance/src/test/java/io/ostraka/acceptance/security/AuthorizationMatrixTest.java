@@ -47,7 +47,7 @@ class AuthorizationMatrixTest {
             "clusterManager enableSharding",
             "getFreeMonitoringStatus getDatabaseVersion",
             "clusterMonitor backup searchCoordinator",
-            "commitShardRemoval shardDrainingStatus startShardDraining stopShardDraining getTransitionToDedicatedConfigServerStatus transitionFromDedicatedConfigServer",
+            "rejoinCluster commitShardRemoval shardDrainingStatus startShardDraining stopShardDraining getTransitionToDedicatedConfigServerStatus transitionFromDedicatedConfigServer",
             "clusterManager");
 
     @TempDir

@@ -212,7 +212,7 @@ class RetriedWritesTest {
             assertThatThrownBy(() -> client.getDatabase("config")
                             .getCollection("transactions")
                             .deleteMany(new Document()))
-                    .hasMessageContaining("the server stores");
+                    .hasMessageContaining("only the server changes it");
         }
     }
 

@@ -8,6 +8,7 @@ import static io.ostraka.command.dispatch.CommandRequirements.NOTHING;
 import static io.ostraka.command.dispatch.CommandRequirements.admin;
 import static io.ostraka.command.dispatch.CommandRequirements.database;
 
+import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandRequirements.Scope;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
@@ -100,6 +101,8 @@ public final class ShardingSpecs {
             "refineCollectionShardKey",
             admin("refineCollectionShardKey", WRITE).on(Scope.NAMED_COLLECTION),
             "refinecollectionshardkey");
+    public static final CommandSpec<Fields> REJOIN_CLUSTER =
+            CommandSpec.of("rejoinCluster", admin("replSetConfigure", CommandRequirements.Kind.CONTROL));
     public static final CommandSpec<Fields> REMOVE_SHARD =
             CommandSpec.of("removeShard", admin("removeShard", WRITE), "removeshard");
     public static final CommandSpec<Fields> REMOVE_SHARD_FROM_ZONE =

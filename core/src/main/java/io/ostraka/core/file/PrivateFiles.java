@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashSet;
 import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
@@ -28,5 +29,21 @@ public final class PrivateFiles {
         Durable.sync(next);
         Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         Durable.sync(directory);
+    }
+
+    /** Creates a directory that only its owner can enter, unless it exists. */
+    public static void createDirectory(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            restrict(Files.createDirectories(directory));
+        }
+    }
+
+    /** Removes the permissions of the group and of other users. */
+    public static void restrict(Path file) throws IOException {
+        if (!isPrivate(file)) {
+            var permissions = new HashSet<>(Files.getPosixFilePermissions(file));
+            permissions.retainAll(PosixFilePermissions.fromString("rwx------"));
+            Files.setPosixFilePermissions(file, permissions);
+        }
     }
 }

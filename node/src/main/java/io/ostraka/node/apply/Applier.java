@@ -22,6 +22,8 @@ import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Keys;
 import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.TableFiles;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonTimestamp;
 
@@ -43,6 +46,9 @@ public final class Applier implements ReplicatedState {
 
     private final Engine engine;
     private final ProposalJournal journal;
+    private final Optional<AppliedMark> mark;
+    private final FailedEntries failed;
+    private final Map<Integer, Long> deletedBytes = new ConcurrentHashMap<>();
     private final HybridClock clock;
     private final Map<Integer, Totals> totals = new HashMap<>();
     private final Progress progress;
@@ -66,8 +72,10 @@ public final class Applier implements ReplicatedState {
         static final Seen NOTHING = new Seen(null, -1);
     }
 
-    private Applier(Engine engine, HybridClock clock, AppliedState current) {
+    private Applier(Engine engine, HybridClock clock, AppliedState current, Optional<AppliedMark> mark) {
         this.engine = engine;
+        this.mark = mark;
+        failed = new FailedEntries(engine.files().directory());
         journal = new ProposalJournal(engine);
         this.clock = clock;
         this.current = current;
@@ -85,16 +93,28 @@ public final class Applier implements ReplicatedState {
      * @param incarnation the group's, for a store that holds nothing yet
      */
     public static Applier open(Engine engine, HybridClock clock, UUID incarnation) {
-        Applier applier = new Applier(
-                engine,
-                clock,
-                stored(engine)
-                        .orElseGet(
-                                () -> new AppliedState(LogPosition.start(incarnation), 0, Catalog.EMPTY, List.of())));
-        applier.journal.recover(applier.applied(), entries -> {
-            applier.apply(entries);
-            applier.history.discardPast();
-        });
+        return open(engine, clock, incarnation, Optional.empty(), false);
+    }
+
+    /**
+     * Opens the store of a member that records its progress in {@code mark}.
+     *
+     * @param hasRaftLog whether the store may be behind the mark, because a Raft log holds the rest
+     */
+    public static Applier open(
+            Engine engine, HybridClock clock, UUID incarnation, Optional<AppliedMark> mark, boolean hasRaftLog) {
+        AppliedState state = stored(engine)
+                .orElseGet(() -> new AppliedState(LogPosition.start(incarnation), 0, Catalog.EMPTY, List.of()));
+        Applier applier = new Applier(engine, clock, state, mark);
+        applier.journal.recover(
+                applier.applied(),
+                entries -> {
+                    applier.apply(entries);
+                    applier.history.discardPast();
+                },
+                () -> mark.filter(_ -> !hasRaftLog)
+                        .ifPresent(known ->
+                                known.check(applier.state(), engine.files().directory())));
         return applier;
     }
 
@@ -139,6 +159,23 @@ public final class Applier implements ReplicatedState {
         return current.position();
     }
 
+    @Override
+    public LogPosition highestApplied() {
+        return mark.map(AppliedMark::position).orElseGet(this::applied);
+    }
+
+    /** Returns the bytes of documents deleted from each collection since the previous call, by ident. */
+    public Map<Integer, Long> takeDeletedBytes() {
+        Map<Integer, Long> taken = new HashMap<>();
+        deletedBytes.keySet().forEach(ident -> taken.put(ident, deletedBytes.remove(ident)));
+        return taken;
+    }
+
+    /** Deletes the journal segments that are kept only for reuse. */
+    public void trimJournal() {
+        journal.trim();
+    }
+
     public void expireHistory(long nowNanos) {
         history.expire(nowNanos, oplogBytesWritten.get());
     }
@@ -155,8 +192,9 @@ public final class Applier implements ReplicatedState {
     @Override
     public List<Long> apply(List<LogEntry> entries) {
         try {
-            journal.begin(entries);
-            return applyBatch(entries);
+            List<LogEntry> effective = failed.filter(entries);
+            journal.begin(effective);
+            return applyBatch(effective);
         } catch (RuntimeException | Error e) {
             journal.abort(e);
             throw e;
@@ -180,7 +218,11 @@ public final class Applier implements ReplicatedState {
             AppliedState state = current;
             Touched touched = new Touched(batch);
             for (LogEntry entry : entries) {
-                state = apply(touched, state, entry, reading, lastTime);
+                try {
+                    state = apply(touched, state, entry, reading, lastTime);
+                } catch (RuntimeException e) {
+                    throw failed.report(entry, state.catalog(), e);
+                }
                 times.add(state.time());
             }
             referenced.finish(batch, state.catalog());
@@ -191,6 +233,7 @@ public final class Applier implements ReplicatedState {
             clock.heard(new BsonTimestamp(state.time()), true);
             next = state;
             long sequence = journal.commit(batch);
+            mark.ifPresent(file -> file.advance(next));
             boolean catalogChanged = state.catalog() != current.catalog();
             // Prepare and commit times are stamped with the last time, so their batch must not be visible earlier.
             history.add(engine.read(), state, touched.stamped || count == 0 ? state.time() : firstTime);
@@ -330,13 +373,27 @@ public final class Applier implements ReplicatedState {
     }
 
     @Override
+    public boolean hasRoom() {
+        return engine.files().hasRoom();
+    }
+
+    @Override
     public void prepareSave() {
         engine.flushBacklog();
     }
 
     @Override
     public void save(Path folder) {
-        engine.checkpoint(folder);
+        engine.sealedCheckpoint(folder);
+    }
+
+    @Override
+    public void verifySaved(Path file) throws IOException {
+        if (TableFiles.isTable(file.toString())) {
+            TableFiles.verifyUnmapped(file);
+        } else {
+            TableFiles.verifyManifest(file.getParent());
+        }
     }
 
     @Override
@@ -358,6 +415,7 @@ public final class Applier implements ReplicatedState {
         history.add(engine.read(), restored, restored.time());
         next = restored;
         current = restored;
+        mark.ifPresent(file -> file.advance(restored));
         clock.applied(new BsonTimestamp(restored.time()));
         progress.publish(restored.time(), true, oplogBytesWritten.get());
     }
@@ -393,9 +451,13 @@ public final class Applier implements ReplicatedState {
                     new IndexStore(index).put(batch, key.bytes(), id, key.typeBits());
                 case Change.DeleteEntry(var index, var key, var id) ->
                     new IndexStore(index).delete(batch, key.bytes(), id);
-                case Change.Count count ->
+                case Change.Count count -> {
                     counters.merge(
                             count.collection(), stored(count.collection()).plus(count), (had, _) -> had.plus(count));
+                    if (count.all().bytes() < 0) {
+                        deletedBytes.merge(count.collection(), -count.all().bytes(), Long::sum);
+                    }
+                }
                 case Change.TruncateOplog(var time) -> {
                     batch.deleteRange(Family.OPLOG, oplogKey(0, 0), oplogKey(time, 0));
                     referenced.truncate(time);

@@ -60,6 +60,7 @@ public final class Progress {
     /** Completed when so many bytes of oplog rows have been written since the member was opened. */
     public synchronized CompletableFuture<Void> oplogReaches(long bytes) {
         Waiter waiter = new Waiter(bytes, new CompletableFuture<>());
+        oplogWaiters.removeIf(each -> each.reached.isDone());
         oplogWaiters.add(waiter);
         if (closed) {
             fail();

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes the batches of a member without a Raft log durable by journaling their proposals; see decision 37. Until it is
- * enabled, and in a replica set, it passes batches on to the engine. Only {@link #enable} is thread-safe.
+ * enabled, and in a replica set, it passes batches on to the engine. Only {@link #enable} and {@link #trim} are thread-safe.
  */
 @NullMarked
 public final class ProposalJournal {
@@ -51,7 +51,7 @@ public final class ProposalJournal {
             Thread.ofPlatform().daemon().name("journal").factory());
 
     private volatile boolean enabled;
-    private @Nullable JournalWriter writer;
+    private volatile @Nullable JournalWriter writer;
     private boolean replaying;
     private boolean failed;
 
@@ -67,8 +67,8 @@ public final class ProposalJournal {
         enabled = true;
     }
 
-    /** Applies the batches that a crash has left in the journal, and then deletes it. */
-    void recover(LogPosition applied, Consumer<List<LogEntry>> applier) {
+    /** Applies the batches that a crash has left in the journal, and deletes it unless {@code verify} throws. */
+    void recover(LogPosition applied, Consumer<List<LogEntry>> applier, Runnable verify) {
         replaying = true;
         boolean found = JournalReader.replay(engine, applied.index(), body -> {
             List<LogEntry> batch = EntryCodec.decode(body);
@@ -78,6 +78,7 @@ public final class ProposalJournal {
             applier.accept(batch);
         });
         replaying = false;
+        verify.run();
         if (found) {
             JournalWriter.flushAndDelete(engine);
             LogEvent.log(LOG.atInfo(), 20_000_487, "Replayed the journal after entry {index}", applied.index());
@@ -100,6 +101,13 @@ public final class ProposalJournal {
         // A simulation applies on a virtual thread, and must schedule everything that it waits for.
         if (bytes >= CONCURRENT_BYTES && !Thread.currentThread().isVirtual()) {
             appending = CompletableFuture.runAsync(this::append, background);
+        }
+    }
+
+    void trim() {
+        JournalWriter current = writer;
+        if (current != null) {
+            current.trim();
         }
     }
 

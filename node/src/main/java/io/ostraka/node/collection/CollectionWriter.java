@@ -108,7 +108,7 @@ public final class CollectionWriter {
     /** Adds the changes that create a collection. */
     public static void addCreate(
             WriteParts parts, Term term, Namespace namespace, Definition definition, ChangeList changes) {
-        parts.proposer().checkDisk();
+
         UUID uuid = definition.uuid().orElseGet(() -> parts.ids().uuid());
         CollectionEntry entry =
                 CollectionEntry.fresh(term.nextIdent(), term.nextIdent(), namespace, uuid, definition.options());

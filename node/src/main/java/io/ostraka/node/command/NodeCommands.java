@@ -134,8 +134,7 @@ public final class NodeCommands {
                         }),
                 member.set(),
                 member.views()));
-        all.addAll(
-                new FsyncCommands(member.engine(), member.set(), member.parts().proposer()).all());
+        all.addAll(new FsyncCommands(member.engine(), member.fsyncLock()).all());
         all.addAll(new MaintenanceCommands(
                         member.views(),
                         member.engine(),

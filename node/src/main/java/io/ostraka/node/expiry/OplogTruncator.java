@@ -12,6 +12,7 @@ import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.WriteParts;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -64,6 +65,8 @@ public final class OplogTruncator implements Runnable {
 
     private static final Logger LOG = LoggerFactory.getLogger(OplogTruncator.class);
 
+    private static final long CHECK_INTERVAL_NANOS = 10_000_000_000L;
+
     private final WriteParts parts;
     private final Supplier<Limits> limits;
     private final LongSupplier neededFrom;
@@ -86,10 +89,18 @@ public final class OplogTruncator implements Runnable {
     @Override
     public void run() {
         long next = limits.get().everyBytes();
+
         try {
             while (true) {
-                operation.await(parts.views().progress().oplogReaches(next));
-                next += limits.get().everyBytes();
+                CompletableFuture<Void> written = parts.views().progress().oplogReaches(next);
+                // Also without writes: the limit may have shrunk, or the retention time passed.
+                if (operation.waitFor(written, CHECK_INTERVAL_NANOS)) {
+                    operation.await(written);
+                    next += limits.get().everyBytes();
+
+                } else if (written.cancel(false) && !isWellOverLimit()) {
+                    continue;
+                }
                 try {
                     trim();
                 } catch (CommandException e) {
@@ -103,6 +114,13 @@ public final class OplogTruncator implements Runnable {
             }
         } catch (CommandException over) {
             LOG.debug("the oplog is trimmed no more: {}", over.getMessage());
+        }
+    }
+
+    private boolean isWellOverLimit() {
+        Limits bounds = limits.get();
+        try (View view = parts.views().open()) {
+            return view.oplogTotals().bytes() - bounds.bytes() > bounds.everyBytes();
         }
     }
 

@@ -11,15 +11,18 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.apply.AppliedMark;
 import io.ostraka.node.apply.Applier;
 import io.ostraka.node.apply.ProposalJournal;
 import io.ostraka.node.apply.RowCounters;
 import io.ostraka.node.backup.BackupCheckpoints;
-import io.ostraka.node.change.OplogReference;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.collection.TemporaryCollectionCleaner;
 import io.ostraka.node.crud.Editor;
 import io.ostraka.node.crud.Inserter;
+import io.ostraka.node.disk.DiskMaintenance;
+import io.ostraka.node.disk.FsyncLock;
+import io.ostraka.node.disk.Scrubber;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.expiry.SessionExpiry;
 import io.ostraka.node.expiry.TtlMonitor;
@@ -34,6 +37,7 @@ import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.prepared.PreparedReads;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.set.LeaderTasks;
+import io.ostraka.node.set.MemberDisks;
 import io.ostraka.node.set.RaftFolder;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetOpening;
@@ -64,6 +68,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.slf4j.Logger;
@@ -74,6 +79,8 @@ public final class Member implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Member.class);
 
     private static final String LOCAL = "local";
+    private static final String MARK = "ostraka.applied";
+    private static final String LOCAL_MARK = "ostraka.applied-local";
     private static final long FOLLOWS_AGAIN_NANOS = 1_000_000_000;
 
     /** How long one waits while another one's entry that changes nothing is replicated. */
@@ -83,6 +90,9 @@ public final class Member implements AutoCloseable {
     private final DataFolder folder;
     private final Engine engine;
     private final Applier applier;
+    private final AppliedMark mark;
+    private final DiskMaintenance maintenance;
+    private final FsyncLock fsyncLock;
     private final ReplicaSet set;
     private final LeaderTasks tasks;
     private final HybridClock clock;
@@ -100,15 +110,23 @@ public final class Member implements AutoCloseable {
     private final MemberParameters parameters = new MemberParameters();
     private final OplogBounds oplogBounds = new OplogBounds(this);
     private final ReentrantLock nooping = new ReentrantLock();
-    private Member local;
+    private volatile Member local;
     private volatile boolean closed;
 
-    private Member(MemberSettings settings, DataFolder folder, Engine engine, HybridClock clock) {
+    private Member(
+            MemberSettings settings, DataFolder folder, Engine engine, AppliedMark mark, Optional<Member> owner) {
         this.settings = settings;
         this.folder = folder;
         this.engine = engine;
-        this.clock = clock;
-        spilled = SpillFolder.open(folder.path(), SpillFolder.BYTES_MAX);
+        this.mark = mark;
+        clock = new HybridClock(settings.clock());
+        DiskReserve reserve = owner.map(member -> member.parts.proposer().reserve())
+                .orElseGet(() -> new DiskReserve(
+                        folder::freeBytes,
+                        () -> engine.files().flushBytes() + engine.files().compactionBytes(),
+                        settings.resources().limits().diskReserveBytes(),
+                        settings.clock()));
+        spilled = SpillFolder.open(folder.path(), SpillFolder.BYTES_MAX, reserve::admitLocal);
         spill = new FolderSpill(spilled);
         backups = new BackupCheckpoints(
                 folder.path().resolve("ostraka.checkpoints"),
@@ -116,7 +134,8 @@ public final class Member implements AutoCloseable {
                 () -> oplogNeededFrom.getAsLong() != -1,
                 settings.clock(),
                 settings.ids());
-        applier = Applier.open(engine, clock, folder.stamp().memberId());
+        applier = Applier.open(
+                engine, clock, folder.stamp().memberId(), Optional.of(mark), RaftFolder.hasLog(folder.path()));
         views = new Views(engine, applier);
 
         boolean fresh = applier.applied().index() == 0;
@@ -127,14 +146,14 @@ public final class Member implements AutoCloseable {
                 settings.address(),
                 engine,
                 applier,
+                reserve,
                 views,
                 clock,
                 settings.clock(),
                 settings.ids(),
                 settings.replication(),
                 settings.opening()));
-        DiskReserve reserve =
-                new DiskReserve(folder::freeBytes, settings.resources().limits().diskReserveBytes(), settings.clock());
+
         parts = new WriteParts(
                 views,
                 new Terms(set.group(), views),
@@ -153,6 +172,13 @@ public final class Member implements AutoCloseable {
         if (fresh && set.group().isAlone()) {
             upgradeFormat(internal("initialize", Deadline.never(settings.clock())));
         }
+        stampFormat();
+        maintenance = new DiskMaintenance(engine, applier, views, set, reserve, folder::freeBytes, settings.clock());
+        fsyncLock = new FsyncLock(
+                engine.files(),
+                set,
+                parts.proposer().gate(),
+                () -> owner.isPresent() ? Optional.empty() : Optional.of(local().fsyncLock));
         applier.rowCounters().countUnless(this::isLeader);
         profiles = new Profiles(views);
         concerns = new StoredConcerns(this);
@@ -169,6 +195,7 @@ public final class Member implements AutoCloseable {
                         .run()));
         tasks.add(tasks.supervised(
                 "out-clean-up", leadership -> new TemporaryCollectionCleaner(parts, during(leadership)).run()));
+        tasks.add(tasks.supervised("member-disks", leadership -> MemberDisks.watch(set, during(leadership))));
         tasks.add(tasks.supervised("set-follows", leadership -> followConfig(during(leadership))));
         tasks.add(tasks.supervised(
                 "session-records",
@@ -229,14 +256,34 @@ public final class Member implements AutoCloseable {
      * @throws io.ostraka.storage.FolderRefused if the folder is in use, of another format, or of something else
      */
     public static Member open(MemberSettings settings, java.util.function.Supplier<Stamp> fresh) {
+        Member member = open(settings, fresh, Optional.empty());
+        try {
+            if (member.hasLocal()) {
+                var _ = member.local(); // Reports damage at startup.
+            }
+            return member;
+        } catch (RuntimeException e) {
+            member.close();
+            throw e;
+        }
+    }
+
+    /** Opens a member's replicated store or, with an {@code owner}, the store of its database {@code local}. */
+    private static Member open(MemberSettings settings, Supplier<Stamp> fresh, Optional<Member> owner) {
         DataFolder folder = DataFolder.open(settings.folder(), settings.program(), fresh);
         Engine engine = null;
+        AppliedMark mark = null;
         try {
-
-            engine = folder.openStore(
-                    settings.resources(), RaftFolder.group(folder.path()).isPresent());
-            return new Member(settings, folder, engine, new HybridClock(settings.clock()));
+            engine = folder.openStore(settings.resources(), RaftFolder.hasLog(folder.path()));
+            mark = new AppliedMark(
+                    owner.isPresent()
+                            ? folder.path().resolveSibling(LOCAL_MARK)
+                            : folder.path().resolve(MARK));
+            return new Member(settings, folder, engine, mark, owner);
         } catch (RuntimeException e) {
+            if (mark != null) {
+                mark.close();
+            }
             if (engine != null) {
                 engine.close();
             }
@@ -264,9 +311,7 @@ public final class Member implements AutoCloseable {
     private void stampFormat() {
         int format = formatVersion();
         folder.raiseFormat(format);
-        if (format >= OplogReference.FORMAT) {
-            applier.enableOplogReferences();
-        }
+
         if (format >= ProposalJournal.FORMAT) {
             applier.enableProposalJournal();
         }
@@ -283,9 +328,21 @@ public final class Member implements AutoCloseable {
         transactions().expire(now);
         applier.expireHistory(now);
         backups.expire();
-        engine.tuneCompaction();
         int unused = engine.releaseIdleIterators();
-        stampFormat();
+        engine.files().unlessFrozen(() -> {
+            engine.tuneCompaction();
+            stampFormat();
+        });
+        maintenance.tick();
+        Optional.ofNullable(local).ifPresent(Member::runMaintenance);
+    }
+
+    public Scrubber scrubber() {
+        return maintenance.scrubber();
+    }
+
+    public FsyncLock fsyncLock() {
+        return fsyncLock;
     }
 
     /** How full the disk of its data is. */
@@ -373,7 +430,8 @@ public final class Member implements AutoCloseable {
                         () -> Stamp.fresh(
                                 settings.program(),
                                 folder.stamp().clusterId(),
-                                folder.stamp().memberId()));
+                                folder.stamp().memberId()),
+                        Optional.of(this));
                 views.shown().values().forEach(local.views::show); // listed there, and read here
             }
             return local;
@@ -382,7 +440,8 @@ public final class Member implements AutoCloseable {
 
     /** Whether anything was ever written to {@code local}. */
     public boolean hasLocal() {
-        return Files.exists(folder.path().resolve(LOCAL));
+        return Files.exists(folder.path().resolve(LOCAL))
+                || Files.exists(folder.path().resolve(LOCAL_MARK));
     }
 
     /** The set it belongs to. */
@@ -552,11 +611,15 @@ public final class Member implements AutoCloseable {
                 local.close();
             }
         }
+        maintenance.stop();
+        engine.files().unfreeze();
         set.group().close();
         applier.progress().close();
         tasks.close();
         applier.close();
         engine.close();
+        maintenance.close();
+        mark.close();
         spilled.close();
         folder.close();
     }

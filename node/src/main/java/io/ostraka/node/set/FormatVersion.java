@@ -106,7 +106,8 @@ public final class FormatVersion {
         }
     }
 
-    private static int supportedBy(BsonDocument about) {
+    /** Returns the newest format that a member's status reports. */
+    public static int supportedBy(BsonDocument about) {
         return about.getInt32(SUPPORTED_FIELD, new BsonInt32(Stamp.FIRST_FORMAT))
                 .getValue();
     }

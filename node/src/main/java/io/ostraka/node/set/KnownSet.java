@@ -33,6 +33,10 @@ record KnownSet(SetConfig config, Map<Integer, UUID> ids) {
                 .flatMap(entry -> config.member(entry.getKey()));
     }
 
+    boolean hasOnly(UUID member) {
+        return ids.size() == 1 && ids.containsValue(member);
+    }
+
     /** Where each member is. */
     Map<UUID, String> addresses() {
         Map<UUID, String> addresses = new HashMap<>();

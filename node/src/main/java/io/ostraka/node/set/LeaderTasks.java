@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,10 +38,12 @@ public final class LeaderTasks implements AutoCloseable {
     /** One task, and what ends it if it has begun. */
     private static final class Slot {
         private final Task task;
+        private final BooleanSupplier allowed;
         private Leadership under;
         private AutoCloseable running;
 
-        Slot(Task task) {
+        Slot(Task task, BooleanSupplier allowed) {
+            this.allowed = allowed;
             this.task = task;
         }
     }
@@ -67,7 +70,12 @@ public final class LeaderTasks implements AutoCloseable {
 
     /** Adds a task; where this member leads already, it has begun when this returns. */
     public void add(Task task) {
-        Slot slot = new Slot(task);
+        addWhen(() -> true, task);
+    }
+
+    /** Adds a task that begins only once a condition holds. The condition is checked when the group reports a change. */
+    public void addWhen(BooleanSupplier allowed, Task task) {
+        Slot slot = new Slot(task, allowed);
         synchronized (this) {
             slots.add(slot);
             Optional<Leadership> now = group.leadership();
@@ -123,8 +131,10 @@ public final class LeaderTasks implements AutoCloseable {
     }
 
     private static void begin(Slot slot, Leadership leadership) {
-        slot.running = slot.task.begin(leadership);
-        slot.under = leadership;
+        if (slot.allowed.getAsBoolean()) {
+            slot.running = slot.task.begin(leadership);
+            slot.under = leadership;
+        }
     }
 
     private static void end(Slot slot) {

@@ -3,6 +3,7 @@ package io.ostraka.node.set;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.file.Durable;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.ReplicatedState;
 import io.ostraka.replication.raft.LogReplay;
 import io.ostraka.storage.FolderRefused;
@@ -11,40 +12,80 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies and then deletes a Raft log that an operator has renamed to {@code raft.recover}; see docs/operations/recovery.md. */
+/**
+ * Turns a member into a replica set of one after an operator has renamed its Raft log to {@code raft.recover}; see
+ * docs/operations/recovery.md. The directory exists until the new configuration is stored, so a restart resumes the work.
+ */
 @NullMarked
 final class MajorityLossRecovery {
+    static final String REQUESTED = "raft.recover";
+
+    private static final String APPLIED = "raft.applied";
     private static final Logger LOG = LoggerFactory.getLogger(MajorityLossRecovery.class);
 
     private MajorityLossRecovery() {}
 
-    /** Must run while the store journals its own writes. After a crash, the next start resumes the recovery. */
+    /** Applies the log, if there is one. Must run while the store journals its own writes. */
     static void runIfRequested(Path member, ReplicatedState state) {
-        Path log = member.resolve("raft.recover");
-        Path applied = member.resolve("raft.applied");
+        Path log = member.resolve(REQUESTED);
+        if (!Files.exists(log)) {
+            return;
+        }
         try {
-            if (Files.exists(log)) {
-                UUID incarnation = RaftFolder.groupIn(log)
-                        .filter(_ -> RaftFolder.group(member).isEmpty())
-                        .orElseThrow(() -> new FolderRefused("Cannot recover from " + log
-                                + ": it must hold the member's only Raft log. Rename raft/ instead of copying it."));
-                LogReplay.run(log.resolve(incarnation.toString()), incarnation, state);
-                LogEvent.log(
-                        LOG.atWarn(),
-                        20_000_170,
-                        "Applied {directory} up to index {index}; continuing as a replica set of one",
-                        log,
-                        state.applied().index());
-                // A partly deleted log would look damaged.
-                Files.move(log, applied, StandardCopyOption.ATOMIC_MOVE);
-                Durable.sync(member);
+            Optional<UUID> incarnation = RaftFolder.groupIn(log);
+            if (RaftFolder.group(member).isPresent()
+                    || (incarnation.isEmpty() && !Directories.list(log, ".*").isEmpty())) {
+                throw new FolderRefused("Cannot recover from " + log
+                        + ": it must hold the member's only Raft log. Rename raft/ instead of copying it.");
             }
+            if (incarnation.isPresent()) {
+                LogReplay.run(log.resolve(incarnation.get().toString()), incarnation.get(), state);
+            }
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_000_170,
+                    "Applied {directory} up to index {index}; continuing as a replica set of one",
+                    log,
+                    state.applied().index());
+            // A partly deleted log would look damaged.
+            Directories.delete(member.resolve(APPLIED));
+            Files.move(log, member.resolve(APPLIED), StandardCopyOption.ATOMIC_MOVE);
+            Durable.sync(member);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Throws {@link FolderRefused} unless a member without a Raft log is the only one, or is being recovered. */
+    static void checkMayStartAlone(Path member, KnownSet known, UUID self) {
+        if (!known.hasOnly(self) && !Files.exists(member.resolve(APPLIED))) {
+            throw new FolderRefused(
+                    "The Raft log in " + RaftFolder.of(member) + " is missing, and replica set "
+                            + known.config().name()
+                            + " has other members. Put it back or resync this member. If the others are lost for good, see docs/operations/recovery.md.");
+        }
+    }
+
+    /** Stores the new configuration. Must run before the member serves requests. */
+    static void finish(ReplicaSet set, Operation operation) {
+        Path applied = set.parts().folder().resolve(APPLIED);
+        if (!Files.exists(applied)) {
+            return;
+        }
+        set.known()
+                .filter(known ->
+                        set.group().isAlone() && !known.hasOnly(set.parts().self()))
+                .ifPresent(known ->
+                        set.identity().detach(set.identity().aloneHere(known.config()), known.config(), operation));
+        try {
             Directories.delete(applied);
+            Durable.sync(set.parts().folder());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

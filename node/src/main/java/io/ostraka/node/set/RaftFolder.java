@@ -21,6 +21,13 @@ public final class RaftFolder {
         return groupIn(of(memberFolder));
     }
 
+    /** Whether there is a log to replay, as a member or in a recovery. */
+    public static boolean hasLog(Path memberFolder) {
+        return group(memberFolder)
+                .or(() -> groupIn(memberFolder.resolve(MajorityLossRecovery.REQUESTED)))
+                .isPresent();
+    }
+
     static Optional<UUID> groupIn(Path folder) {
         if (!Files.isDirectory(folder)) {
             return Optional.empty();

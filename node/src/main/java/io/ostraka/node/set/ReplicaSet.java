@@ -7,6 +7,8 @@ import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.KeyString;
+import io.ostraka.core.operation.Client;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -23,6 +25,7 @@ import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.replication.ReplicaGroup;
 import io.ostraka.replication.ReplicationLimits;
 import io.ostraka.replication.raft.RaftGroup;
+import io.ostraka.storage.DiskReserve;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.FolderRefused;
 import io.ostraka.storage.Stamp;
@@ -64,6 +67,7 @@ public final class ReplicaSet {
             Supplier<String> address,
             Engine engine,
             Applier applier,
+            DiskReserve reserve,
             Views views,
             HybridClock time,
             Clock clock,
@@ -75,6 +79,8 @@ public final class ReplicaSet {
     private final MemberCalls calls;
     private final SwitchingGroup group;
     private final SetChanges changes;
+    private final SetIdentity identity;
+    private final boolean hadData;
     private final FormatVersion format = new FormatVersion(this);
     private final HandOver handOver = new HandOver(this);
     private final AtomicInteger maintained = new AtomicInteger();
@@ -87,6 +93,8 @@ public final class ReplicaSet {
         this.calls = calls;
         group = new SwitchingGroup(first);
         changes = new SetChanges(this);
+        identity = new SetIdentity(this);
+        hadData = !(first instanceof NoGroup);
         openedNanos = parts.clock().nanos();
         calls.configuredBy(() -> known().map(KnownSet::addresses).orElse(Map.of()));
         group.watch(this::noteElection);
@@ -116,6 +124,8 @@ public final class ReplicaSet {
         } else if (parts.opening().waits() && empty) {
             first = new NoGroup();
         } else {
+            known(parts.views())
+                    .ifPresent(known -> MajorityLossRecovery.checkMayStartAlone(parts.folder(), known, parts.self()));
             first = parts.opening().alone().open(parts.name(), parts.applier(), noOp(parts), parts.limits());
         }
         return new ReplicaSet(parts, calls, first);
@@ -149,6 +159,16 @@ public final class ReplicaSet {
     /** Called once, when writing is possible and before anything else. */
     public void writeWith(AtomicWrite atomic) {
         write = atomic;
+        MajorityLossRecovery.finish(this, Operation.ofProcess("recovery", "admin", Deadline.never(parts.clock())));
+    }
+
+    public SetIdentity identity() {
+        return identity;
+    }
+
+    /** Whether this member was in a replica set when it opened. */
+    boolean hadData() {
+        return hadData;
     }
 
     public SwitchingGroup group() {
@@ -186,7 +206,8 @@ public final class ReplicaSet {
         return parts.name();
     }
 
-    Optional<RaftGroup> raft() {
+    /** Returns the Raft group, unless this member has no Raft log. */
+    public Optional<RaftGroup> raft() {
         return group.current() instanceof RaftGroup raft ? Optional.of(raft) : Optional.empty();
     }
 
@@ -352,6 +373,10 @@ public final class ReplicaSet {
                         "settled",
                         BsonBoolean.valueOf(raft().map(RaftGroup::isSettled).orElse(false)))
                 .append(FormatVersion.SUPPORTED_FIELD, new BsonInt32(Stamp.FORMAT))
+                .append(
+                        MemberDisks.FULL_FIELD,
+                        BsonBoolean.valueOf(parts.reserve().wasReached()))
+                .append(SetIdentity.PROCESS_FIELD, identity.process())
                 .append("uptime", new BsonInt64(uptimeSeconds()))
                 .append("ts", time)
                 .append("t", new BsonInt64(parts.views().term()))
@@ -397,8 +422,10 @@ public final class ReplicaSet {
     }
 
     static Operation bounded(Operation operation, long millis) {
-        return Operation.ofProcess(
-                operation.command(), "admin", operation.deadline().atMost(millis));
+        return operation.client().equals(Client.INTERNAL)
+                ? operation.task(operation.command(), operation.deadline().atMost(millis))
+                : Operation.ofProcess(
+                        operation.command(), "admin", operation.deadline().atMost(millis));
     }
 
     /** Has the primary write something that changes nothing, so that this member comes to its present time. */
@@ -450,6 +477,8 @@ public final class ReplicaSet {
      */
     public void moved(Map<UUID, String> addresses) {
         addresses.forEach(calls::moved);
+        raft().ifPresent(raft -> raft.setDuplicate(false));
+        group.tell();
     }
 
     /** Since this member was opened. */

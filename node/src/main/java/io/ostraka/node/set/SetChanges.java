@@ -280,6 +280,11 @@ public final class SetChanges {
                             + "remove the primary, run rs.stepDown() first, then remove it on the new primary.",
                     set.parts().name());
         }
+        if (set.identity().isMisplaced(operation)
+                && (before.containsValue(set.parts().self()) || set.identity().isDuplicate(operation))) {
+            // This is a copy, not a member whose new address is being configured.
+            set.identity().detach(KnownSet.alone(present, set.parts().self()), present, operation);
+        }
         if (set.group().isAlone() && wanted.members().size() > 1) {
             if (set.known().isEmpty()) {
                 // Before there is a log of several: a member that dies in between knows then that it is in a set.
@@ -288,7 +293,7 @@ public final class SetChanges {
             grow(operation);
         }
         SetConfig changed = wanted.with(wanted.version(), set.term())
-                .withSetId(present.setId().orElseGet(this::newSetId));
+                .withSetId(set.config().flatMap(SetConfig::setId).orElseGet(this::newSetId));
         store(new KnownSet(changed, next.ids()), operation);
         follow(operation);
     }
@@ -342,6 +347,7 @@ public final class SetChanges {
 
     /** Makes a group on Raft of a set of one: its state is what the new log begins after. */
     void grow(Operation operation) {
+        set.parts().engine().files().checkNotFrozen("start replication");
         SetConfig.Member self = set.self().orElseThrow(ReplicaSet::notInitialized);
         UUID incarnation = set.parts().ids().uuid();
         set.group().current().close();
@@ -592,27 +598,6 @@ public final class SetChanges {
         }
     }
 
-    private void beginAnew(KnownSet before, Operation operation) {
-        SetConfig config = before.config();
-        SetConfig.Member self = before.member(set.parts().self())
-                .orElseGet(() -> SetConfig.alone(
-                                config.name(), set.parts().address().get(), 0)
-                        .members()
-                        .getFirst());
-        SetConfig.Member alone =
-                new SetConfig.Member(self.id(), set.parts().address().get(), 1, true, false, self.tags());
-        SetConfig anew = config.withMembers(List.of(alone))
-                .with(config.version() + 1, set.term())
-                .withSetId(newSetId()); // other members of the old one may be there
-        store(new KnownSet(anew, Map.of(alone.id(), set.parts().self())), operation);
-        LogEvent.log(
-                LOG.atWarn(),
-                20_000_010,
-                "The Raft log of replica set {replicaSet} is missing. Restarting as a single-member replica set "
-                        + "with the existing data.",
-                config.name());
-    }
-
     private void store(KnownSet next, Operation operation) {
         set.write().run(List.of(ReplicaSet.CONFIG), List.of(), operation, evaluation -> {
             evaluation.put(ReplicaSet.CONFIG, next.toBson());
@@ -632,18 +617,10 @@ public final class SetChanges {
         }
     }
 
-    /**
-     * Writes down what has changed while this member was not open: where members are that moved, and that it is a set of its
-     * own, if somebody took its log away so that it begins anew. For the leader.
-     */
+    /** Stores the new addresses of members that have moved. Runs on the primary. */
     private void readdress(Operation operation) {
         Optional<KnownSet> known = set.known();
-        if (known.isPresent()
-                && set.group().isAlone()
-                && known.get().config().members().size() > 1) {
-            beginAnew(known.get(), operation);
-            return;
-        }
+
         if (known.isEmpty()) {
             return;
         }

@@ -67,6 +67,7 @@ public final class PreparedWriter {
         checkOwnership(transaction);
         Term term = transaction.term();
         ChangeList changes = parts.changes();
+        changes.carries(transaction.changes());
         RawDocument id = transaction.id().toRaw();
         RawBuilder record = new RawBuilder(2_048)
                 .put("_id", id)

@@ -117,6 +117,9 @@ public final class TransactionWriter {
     }
 
     private void wrote(CollectionEntry collection, Optional<byte[]> shardKey, RawDocument document) {
+        if (transaction.changes().needsDiskSpace()) {
+            parts.proposer().checkDisk();
+        }
         transaction.markChanged(collection.uuid());
         shardKey.ifPresent(key -> parts.guard().wrote(collection, key, document.size()));
         transaction.publishChanges();

@@ -49,6 +49,9 @@ public final class ChangeList {
     private int records;
     private Optional<ProposalCodec.Draft> draft = Optional.empty();
     private int drafted;
+    private boolean addsUserData;
+    private boolean addsMetadata;
+    private boolean ofServer;
 
     /**
      * @param wallMillis for the oplog rows
@@ -83,6 +86,34 @@ public final class ChangeList {
     /** About the bytes it will have in the log. */
     public long bytes() {
         return bytes;
+    }
+
+    /** Whether the disk reserve applies. Deletions, and the server's own records that they need, may use the reserve. */
+    public boolean needsDiskSpace() {
+        return addsUserData || (addsMetadata && !ofServer);
+    }
+
+    /** Declares that the writes to {@code admin} and {@code config} are the server's own. */
+    void markOfServer() {
+        ofServer = true;
+    }
+
+    /** Declares that this list stores the changes of another. */
+    public void carries(ChangeList other) {
+        addsUserData |= other.needsDiskSpace();
+    }
+
+    private void addsTo(CollectionEntry collection) {
+        if (isMetadata(collection)) {
+            addsMetadata = true;
+        } else {
+            addsUserData = true;
+        }
+    }
+
+    private static boolean isMetadata(CollectionEntry collection) {
+        String database = collection.namespace().database();
+        return database.equals("config") || database.equals("admin") || database.equals("local");
     }
 
     /** Sets the edit that the following updates are logged as. */
@@ -155,6 +186,7 @@ public final class ChangeList {
 
     public void insert(
             CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys, boolean owned) {
+        addsTo(collection);
         int at = putNew(collection, id, document, keys, owned);
         records++;
         row(collection, OplogRow.Kind.INSERT, id, document, at, Optional.empty(), Optional.empty());
@@ -165,6 +197,7 @@ public final class ChangeList {
      * replace has seen it there.
      */
     public void copy(CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys) {
+        addsTo(collection);
         int unused = putNew(collection, id, document, keys, false);
         records++;
     }
@@ -223,6 +256,7 @@ public final class ChangeList {
             List<DocumentKeys> keysBefore,
             List<DocumentKeys> keysAfter,
             boolean owned) {
+        addsTo(collection);
         int at = put(collection, id, after);
         records++;
         for (int i = 0; i < keysAfter.size(); i++) {
@@ -271,10 +305,12 @@ public final class ChangeList {
 
     /** Adds the entries of a document to one index and changes nothing else: an index build. */
     public void index(CollectionEntry collection, RecordId id, DocumentKeys keys) {
+        addsTo(collection);
         add(collection, keys, keys.keys(), id);
     }
 
     public void catalog(CatalogChange change) {
+        addsUserData |= change instanceof CatalogChange.Create(var entry) && !isMetadata(entry);
         changes.add(new Change.OfCatalog(change));
         bytes += 512;
     }

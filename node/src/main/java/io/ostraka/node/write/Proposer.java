@@ -56,7 +56,7 @@ public final class Proposer {
         return reserve;
     }
 
-    /** @throws io.ostraka.core.error.CommandException 14031 OutOfDiskSpace */
+    /** Throws OutOfDiskSpace, so that a writer can fail before it does work that could not be proposed. */
     public void checkDisk() {
         reserve.check();
     }
@@ -126,6 +126,8 @@ public final class Proposer {
         try {
             proposals.add(encode(changes));
             company.changes().forEach(each -> proposals.add(encode(each)));
+        } catch (CommandException refused) {
+            fate = CompletableFuture.completedFuture(new Fate.Refused(refused));
         } catch (OutOfMemoryError e) {
             // A refusal releases the locks and wakes the writers that joined this proposal.
             fate = CompletableFuture.completedFuture(new Fate.Refused(ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
@@ -162,7 +164,11 @@ public final class Proposer {
         propose(locks.begin(), new ChangeList(0, false, false), operation, _ -> {});
     }
 
+    /** Every write passes through here, so this is where the disk reserve holds. */
     private byte[] encode(ChangeList changes) {
+        if (changes.needsDiskSpace()) {
+            reserve.admit(changes.bytes());
+        }
         return changes.encode(reading());
     }
 

@@ -32,8 +32,8 @@ final class Checkpoints implements StateMachineStorage {
     private static final Pattern NAME = Pattern.compile("checkpoint_(\\d+)_(\\d+)");
     private static final String UNFINISHED = "unfinished";
 
-    /** One is enough to start from; the other may be on its way to a member. */
-    private static final int KEPT = 2;
+    /** A checkpoint keeps deleted table files on disk. {@link LogRetention} defers the next one during a transfer. */
+    private static final int KEPT = 1;
 
     private volatile Path folder;
     private volatile Latest latest;
@@ -133,6 +133,10 @@ final class Checkpoints implements StateMachineStorage {
 
     @Override
     public void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
+        deleteOld();
+    }
+
+    void deleteOld() throws IOException {
         List<Checkpoint> all = list(folder);
         for (Checkpoint old : all.subList(0, Math.max(0, all.size() - KEPT))) {
             Directories.delete(old.path());

@@ -65,8 +65,10 @@ final class EntryApplier extends BaseStateMachine {
     private final PartialBatches partial = new PartialBatches();
     private final LogRetention retention;
     private final IncomingCheckpoint incoming;
+    private final RaftFiles files;
     private long sinceCheckpoint;
     private long checkpointIndex;
+    private volatile CompletableFuture<Long> purging = CompletableFuture.completedFuture(0L);
 
     EntryApplier(
             UUID incarnation,
@@ -75,7 +77,9 @@ final class EntryApplier extends BaseStateMachine {
             Fates fates,
             LogRetention retention,
             IncomingCheckpoint incoming,
+            RaftFiles files,
             Events events) {
+        this.files = files;
         this.retention = retention;
         this.incoming = incoming;
         this.incarnation = incarnation;
@@ -164,22 +168,37 @@ final class EntryApplier extends BaseStateMachine {
     @Override
     public long takeSnapshot() throws IOException {
         TermIndex at = getLastAppliedTermIndex();
-        if (!partial.isEmpty() || at.getIndex() < 0) {
+        if (!partial.isEmpty() || at.getIndex() < 0 || !files.beginWrite()) {
             return RaftLog.INVALID_LOG_INDEX;
         }
         try {
             if (!retention.defersCheckpoint(at.getIndex())) {
                 checkpoints.take(at, state::save);
                 RaftLog log = getServer().join().getDivision(getGroupId()).getRaftLog();
-                CompletableFuture<Long> unused = log.purge(retention.truncationIndex(at.getIndex()));
+                checkpoints.deleteOld();
+                purging = log.purge(retention.truncationIndex(at.getIndex()));
             }
         } catch (RuntimeException | Error e) {
             events.failed(e);
             throw e;
+        } finally {
+            files.endWrite();
         }
         sinceCheckpoint = 0;
         checkpointIndex = at.getIndex();
         return RaftLog.INVALID_LOG_INDEX; // Ratis would truncate the log up to a valid index.
+    }
+
+    /** Whether neither a log truncation nor a checkpoint installation is running. */
+    boolean isIdle() {
+        return purging.isDone() && getLifeCycleState() == org.apache.ratis.util.LifeCycle.State.RUNNING;
+    }
+
+    boolean isCheckpointCurrent() {
+        return checkpoints
+                .latest()
+                .filter(latest -> latest.at().equals(getLastAppliedTermIndex()))
+                .isPresent();
     }
 
     @Override

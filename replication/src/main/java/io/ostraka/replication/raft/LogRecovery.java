@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
@@ -37,18 +39,19 @@ final class LogRecovery {
         Optional<Checkpoints.Checkpoint> checkpoint =
                 Checkpoints.list(group.resolve("sm")).stream().reduce((_, newer) -> newer);
         long checkpointIndex = checkpoint.map(found -> found.at().getIndex()).orElse(-1L);
-        long lastIndex = recoverLog(group, checkpointIndex);
+        Log log = inspect(group, checkpointIndex);
         LogPosition applied = state.applied();
         boolean sameGroup = applied.incarnation().equals(incarnation);
         if (!sameGroup && applied.index() > 0) {
             throw RaftFailure.damaged(group, "does not belong to the store in db/");
         }
-        // Term 0 marks data from before the log existed.
-        if (applied.term() > 0 && applied.index() > lastIndex) {
-            throw RaftFailure.damaged(
-                    group.resolve("current"),
-                    "has lost the log entries from index " + (lastIndex + 1) + " (log_inprogress_*)");
+        if (log.lastIndex() < requiredIndex(applied, incarnation)) {
+            throw lostEntries(group, log, "");
         }
+        if (log.lastIndex() < requiredIndex(state.highestApplied(), incarnation)) {
+            throw lostEntries(group, log, ", according to ostraka.applied");
+        }
+        repair(log);
         if (checkpoint.isPresent() && applied.index() < checkpointIndex) {
             LogEvent.log(
                     LOG.atInfo(),
@@ -58,6 +61,18 @@ final class LogRecovery {
             state.restore(checkpoint.get().path());
         }
         return checkpointIndex;
+    }
+
+    /** Term 0 marks data from before the log existed. */
+    private static long requiredIndex(LogPosition applied, UUID incarnation) {
+        return applied.incarnation().equals(incarnation) && applied.term() > 0 ? applied.index() : -1;
+    }
+
+    private static RaftFailure lostEntries(Path group, Log log, String evidence) {
+        return RaftFailure.damaged(
+                group.resolve("current"),
+                "has lost the log entries from index " + (log.lastIndex() + 1)
+                        + " (log_inprogress_*, or a checkpoint in sm/)" + evidence);
     }
 
     private static void removeIncompleteFiles(Path group) throws IOException {
@@ -75,9 +90,20 @@ final class LogRecovery {
         }
     }
 
-    /** Leaves a gapless log that continues the checkpoint, and returns the last index of the two. */
-    private static long recoverLog(Path group, long checkpointIndex) throws IOException {
-        List<Path> contiguous = new ArrayList<>();
+    /**
+     * The state of a log before its repair.
+     *
+     * @param lastIndex the last index of the log or the checkpoint
+     * @param torn the valid length of each segment that ends with an incomplete entry
+     * @param obsolete the segments that the checkpoint has replaced
+     */
+    private record Log(long lastIndex, Map<Path, Integer> torn, List<Path> obsolete) {}
+
+    /** Checks that the log continues the checkpoint without a gap. Changes nothing. */
+    private static Log inspect(Path group, long checkpointIndex) throws IOException {
+        List<Path> seen = new ArrayList<>();
+        Map<Path, Integer> torn = new HashMap<>();
+        int obsolete = 0;
         long last = -1;
         for (SegmentFile segment : SegmentFile.list(group)) {
             if (segment.first() > last + 1) {
@@ -86,47 +112,35 @@ final class LogRecovery {
                     throw RaftFailure.damaged(
                             segment.path(), "follows a gap: log_" + missing + "-* or a checkpoint in sm/ is missing");
                 }
-                deleteAll(contiguous);
+                obsolete = seen.size();
             }
-            last = segment.last().isPresent() ? segment.last().getAsLong() : truncateTornEntry(segment);
-            contiguous.add(segment.path());
+            // Ratis would delete an emptied segment and then wait for its entries forever.
+            SegmentFile.Contents contents = segment.scan();
+            segment.checkComplete(contents);
+            last = contents.lastIndex();
+            if (contents.torn()) {
+                torn.put(segment.path(), contents.validBytes());
+            }
+            seen.add(segment.path());
         }
-        if (last < checkpointIndex) {
-            deleteAll(contiguous);
-        }
-        return Math.max(last, checkpointIndex);
+        return new Log(
+                Math.max(last, checkpointIndex), torn, last < checkpointIndex ? seen : seen.subList(0, obsolete));
     }
 
-    private static void deleteAll(List<Path> segments) throws IOException {
-        for (Path segment : segments) {
-            Files.delete(segment);
-        }
-        segments.clear();
-    }
-
-    private static long truncateTornEntry(SegmentFile segment) throws IOException {
-        SegmentFile.Contents contents = segment.scan();
-        if (contents.torn()) {
-            LogEvent.log(LOG.atWarn(), 20_000_024, "Discarding the incomplete final entry of {path}", segment.path());
-            try (FileChannel file = FileChannel.open(segment.path(), StandardOpenOption.WRITE)) {
-                file.truncate(contents.validBytes());
+    private static void repair(Log log) throws IOException {
+        for (var segment : log.torn().entrySet()) {
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_000_024,
+                    "{path} ends with invalid data. If the file was damaged rather than torn by a crash, this member may have lost any number of entries at its end",
+                    segment.getKey());
+            try (FileChannel file = FileChannel.open(segment.getKey(), StandardOpenOption.WRITE)) {
+                file.truncate(segment.getValue());
                 file.force(true);
             }
         }
-        return contents.lastIndex();
-    }
-
-    /** Finds the closed segment that Ratis could not load; its own errors do not name the file. */
-    static Optional<RaftFailure> findDamagedSegment(Path group) {
-        try {
-            for (SegmentFile segment : SegmentFile.list(group)) {
-                segment.checkComplete(segment.scan());
-            }
-        } catch (RaftFailure damaged) {
-            return Optional.of(damaged);
-        } catch (IOException e) {
-            LogEvent.log(LOG.atWarn(), 20_000_023, "Cannot read the Raft log in {directory}", group, e);
+        for (Path segment : log.obsolete()) {
+            Files.delete(segment);
         }
-        return Optional.empty();
     }
 }

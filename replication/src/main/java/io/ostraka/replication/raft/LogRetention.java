@@ -33,6 +33,7 @@ final class LogRetention {
     private final RaftLimits limits;
     private final Clock clock;
     private final Map<String, Follower> followers = new ConcurrentHashMap<>();
+    private volatile boolean diskLow;
 
     LogRetention(Path group, RaftLimits limits, Clock clock) {
         this.group = group;
@@ -59,6 +60,11 @@ final class LogRetention {
                         : new Follower(State.UNREACHABLE, known == null ? index : known.matchIndex(), clock.nanos()));
     }
 
+    /** While disk space is low, the log is kept only for reachable followers. */
+    void setDiskLow(boolean low) {
+        diskLow = low;
+    }
+
     private boolean isRecent(Follower follower) {
         return clock.nanos() - follower.contactNanos() < CONTACT_NANOS;
     }
@@ -72,7 +78,7 @@ final class LogRetention {
     /** Returns the last index that may be removed from the log after a checkpoint. */
     long truncationIndex(long checkpointIndex) throws IOException {
         long wanted = oldestIndex(State.UNREACHABLE, checkpointIndex - limits.keptEntries());
-        long keepFrom = oldestIndex(State.REPLICATING, Math.max(wanted, floor(limits.keptBytes())));
+        long keepFrom = oldestIndex(State.REPLICATING, Math.max(wanted, floor(diskLow ? 0 : limits.keptBytes())));
         return Math.min(checkpointIndex, Math.max(keepFrom, resourceFloor(checkpointIndex))) - 1;
     }
 

@@ -14,11 +14,13 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
@@ -40,6 +42,7 @@ import org.slf4j.LoggerFactory;
 final class MemberRpc implements RaftServerRpc {
     private static final Logger LOG = LoggerFactory.getLogger(MemberRpc.class);
     private static final long CHECKPOINT_RETRY_NANOS = 250_000_000;
+    private static final long DECLINE_DELAY_NANOS = 200_000_000;
     private static final byte VOTE = 1;
     private static final byte APPEND = 2;
     private static final byte SNAPSHOT = 3;
@@ -54,6 +57,7 @@ final class MemberRpc implements RaftServerRpc {
     private final Votes votes;
     private final LogRetention retention;
     private final IncomingCheckpoint incoming;
+    private final RaftFiles files;
     private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
 
     /**
@@ -67,7 +71,9 @@ final class MemberRpc implements RaftServerRpc {
             BooleanSupplier frozen,
             Votes votes,
             LogRetention retention,
-            IncomingCheckpoint incoming) {
+            IncomingCheckpoint incoming,
+            RaftFiles files) {
+        this.files = files;
         this.retention = retention;
         this.incoming = incoming;
         this.server = server;
@@ -142,6 +148,7 @@ final class MemberRpc implements RaftServerRpc {
         String follower = request.getServerRequest().getReplyId().toStringUtf8();
         var chunk = request.getSnapshotChunk();
         try {
+            files.verifyOutgoing(chunk);
             var reply = InstallSnapshotReplyProto.parseFrom(call(SNAPSHOT, request.getServerRequest(), request));
             retention.syncing(follower, chunk.getTermIndex().getIndex());
             if (chunk.getRequestIndex() == 0) {
@@ -219,11 +226,45 @@ final class MemberRpc implements RaftServerRpc {
         }
     }
 
+    /**
+     * Stores nothing, and asks for the same entries again. Unlike an error, this reply keeps the primary in office and
+     * makes it retain its log.
+     */
+    private AppendEntriesReplyProto decline(AppendEntriesRequestProto request) throws IOException {
+        RaftRpcRequestProto header = request.getServerRequest();
+        var division =
+                server.getDivision(RaftGroupId.valueOf(header.getRaftGroupId().getId()));
+        if (request.getLeaderTerm() < division.getInfo().getCurrentTerm()) {
+            throw new IOException("Term " + request.getLeaderTerm() + " has ended");
+        }
+        LockSupport.parkNanos(DECLINE_DELAY_NANOS); // The primary retries at once.
+        long committed = division.getRaftLog().getLastCommittedIndex();
+        return AppendEntriesReplyProto.newBuilder()
+                .setServerReply(RaftRpcReplyProto.newBuilder()
+                        .setRequestorId(header.getRequestorId())
+                        .setReplyId(header.getReplyId())
+                        .setRaftGroupId(header.getRaftGroupId())
+                        .setCallId(header.getCallId()))
+                .setTerm(request.getLeaderTerm())
+                .setResult(AppendEntriesReplyProto.AppendResult.INCONSISTENCY)
+                .setNextIndex(committed + 1)
+                .setFollowerCommit(committed)
+                .setMatchIndex(-1)
+                .build();
+    }
+
     /** Answers a call of another member. Never throws: what went wrong is in the answer. */
     byte[] answer(byte[] request) {
+        boolean writable = files.beginWrite();
         try {
             if (request.length == 0) {
                 throw new IOException("an empty request");
+            }
+            if (!writable && request[0] != APPEND) {
+                throw new IOException("This member is locked by fsyncLock");
+            }
+            if (request[0] == SNAPSHOT && !files.acceptsEntries()) {
+                throw new IOException("The disk of this member is full");
             }
             ByteString body = ByteString.copyFrom(request, 1, request.length - 1);
             AbstractMessage reply = switch (request[0]) {
@@ -235,7 +276,7 @@ final class MemberRpc implements RaftServerRpc {
                 case APPEND -> {
                     AppendEntriesRequestProto append = AppendEntriesRequestProto.parseFrom(body);
                     checkMeant(append.getServerRequest());
-                    yield server.appendEntries(append);
+                    yield writable && files.acceptsEntries() ? server.appendEntries(append) : decline(append);
                 }
                 case SNAPSHOT -> {
                     InstallSnapshotRequestProto snapshot = InstallSnapshotRequestProto.parseFrom(body);
@@ -263,6 +304,10 @@ final class MemberRpc implements RaftServerRpc {
             out.write(FAILED);
             out.writeBytes(String.valueOf(failed).getBytes(StandardCharsets.UTF_8));
             return out.toByteArray();
+        } finally {
+            if (writable) {
+                files.endWrite();
+            }
         }
     }
 }

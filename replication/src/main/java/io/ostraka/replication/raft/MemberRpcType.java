@@ -15,6 +15,7 @@ public final class MemberRpcType implements RpcType {
     static final String FROZEN = "ostraka.frozen";
     static final String RETENTION = "ostraka.retention";
     static final String INCOMING = "ostraka.incoming";
+    static final String FILES = "ostraka.files";
     static final String VOTES = "ostraka.votes";
 
     @Override
@@ -33,7 +34,8 @@ public final class MemberRpcType implements RpcType {
                 frozen,
                 parameters.getNonNull(VOTES, Votes.class),
                 parameters.get(RETENTION, LogRetention.class),
-                parameters.get(INCOMING, IncomingCheckpoint.class));
+                parameters.get(INCOMING, IncomingCheckpoint.class),
+                parameters.get(FILES, RaftFiles.class));
     }
 
     private record Factory(
@@ -42,7 +44,8 @@ public final class MemberRpcType implements RpcType {
             BooleanSupplier frozen,
             Votes votes,
             LogRetention retention,
-            IncomingCheckpoint incoming)
+            IncomingCheckpoint incoming,
+            RaftFiles files)
             implements ServerFactory {
         @Override
         public RpcType getRpcType() {
@@ -51,7 +54,7 @@ public final class MemberRpcType implements RpcType {
 
         @Override
         public RaftServerRpc newRaftServerRpc(RaftServer server) {
-            return new MemberRpc(server, transport, timeoutMillis, frozen, votes, retention, incoming);
+            return new MemberRpc(server, transport, timeoutMillis, frozen, votes, retention, incoming, files);
         }
     }
 }

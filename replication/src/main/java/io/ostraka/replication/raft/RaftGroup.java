@@ -110,11 +110,13 @@ public final class RaftGroup implements ReplicaGroup {
     private final Thread submitter;
     private final RaftServer server;
     private final EntryApplier applier;
+    private final RaftFiles files;
     private Leadership candidate;
     private volatile Thread saver;
     private volatile Leadership leadership;
     private volatile long frozenUntil;
     private volatile boolean withheld;
+    private volatile boolean duplicate;
     private volatile boolean closed;
     private volatile boolean removed;
     private volatile Throwable failure;
@@ -154,8 +156,10 @@ public final class RaftGroup implements ReplicaGroup {
         IncomingCheckpoint incoming = new IncomingCheckpoint(directory);
         parameters.put(MemberRpcType.RETENTION, retention, LogRetention.class);
         parameters.put(MemberRpcType.INCOMING, incoming, IncomingCheckpoint.class);
+        files = new RaftFiles(directory, settings.state(), retention);
+        parameters.put(MemberRpcType.FILES, files, RaftFiles.class);
         applier = new EntryApplier(
-                incarnation, settings.state(), configuration, fates, retention, incoming, new Observer());
+                incarnation, settings.state(), configuration, fates, retention, incoming, files, new Observer());
         RaftServer.Builder builder = RaftServer.newBuilder()
                 .setServerId(peerId)
                 .setStateMachineRegistry(_ -> applier)
@@ -220,8 +224,7 @@ public final class RaftGroup implements ReplicaGroup {
             if (group != null) {
                 group.close();
             }
-            throw LogRecovery.findDamagedSegment(settings.folder().resolve(incarnation.toString()))
-                    .orElseGet(() -> RaftFailure.opening(settings.name(), settings.folder(), failed));
+            throw RaftFailure.opening(settings.name(), settings.folder(), failed);
         }
     }
 
@@ -673,7 +676,33 @@ public final class RaftGroup implements ReplicaGroup {
 
     /** Whether this member asks for no votes at the moment. */
     public boolean isFrozen() {
-        return withheld || frozenUntil - settings.clock().nanos() > 0;
+        return withheld
+                || duplicate
+                || !files.acceptsEntries()
+                || frozenUntil - settings.clock().nanos() > 0;
+    }
+
+    /** A duplicate, whose original is running too, does not stand for election. */
+    public void setDuplicate(boolean is) {
+        duplicate = is;
+    }
+
+    public RaftFiles files() {
+        return files;
+    }
+
+    /** Whether the log is on disk, all committed entries are applied, and no request or checkpoint is changing files. */
+    public boolean isIdle() {
+        var log = division().getRaftLog();
+        return !files.hasWriters()
+                && applier.isIdle()
+                && log.getFlushIndex() >= log.getNextIndex() - 1
+                && applier.getLastAppliedTermIndex().getIndex() >= log.getLastCommittedIndex();
+    }
+
+    /** Whether {@link #save} would do nothing, because no entry was applied since the last checkpoint. */
+    public boolean isCheckpointCurrent() {
+        return applier.isCheckpointCurrent();
     }
 
     /** Saves this member's state now, and cuts its log behind it. */

@@ -39,7 +39,7 @@ record SegmentFile(Path path, long first, OptionalLong last) {
                 .toList();
     }
 
-    private static SegmentFile of(Path path) {
+    static SegmentFile of(Path path) {
         String[] name = String.valueOf(path.getFileName()).split("[_-]", -1);
         return name[1].equals("inprogress")
                 ? new SegmentFile(path, Long.parseLong(name[2]), OptionalLong.empty())

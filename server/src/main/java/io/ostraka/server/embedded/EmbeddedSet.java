@@ -61,6 +61,10 @@ final class EmbeddedSet {
                             operation("replSetInitiate"));
         }
         MemberProcess primary = awaitPrimary();
+        if (!primary.member().set().identity().isAttached()) {
+            // The directory holds the whole cluster, so a recovered member has no rival.
+            primary.member().set().identity().rejoin(operation("rejoinCluster"));
+        }
         for (int i = 0; i < members.size(); i++) {
             if (members.get(i).member().set().state() == MemberState.STARTUP) {
                 add(primary.member().set(), member(i));

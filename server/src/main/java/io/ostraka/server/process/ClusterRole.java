@@ -5,6 +5,8 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.member.Member;
+import io.ostraka.node.set.LeaderTasks;
+import io.ostraka.node.set.SetIdentity;
 import io.ostraka.sharding.ShardServer;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.MemberStore;
@@ -51,7 +53,12 @@ final class ClusterRole {
     private void serve(ShardServer.Parts parts) {
         follow(parts);
         commands.addAll(shardCommands.like(shard.get().commands()));
-        parts.member().leaderTasks().add(leadership -> {
+        SetIdentity identity = parts.member().set().identity();
+        LeaderTasks tasks = parts.member().leaderTasks();
+        tasks.add(tasks.supervised(
+                "cluster-identity",
+                leadership -> identity.awaitAttached(parts.member().during(leadership))));
+        tasks.addWhen(identity::isAttached, leadership -> {
             ShardServer leading = new ShardServer(parts);
             leading.start(leadership);
             shard.set(leading);
@@ -86,7 +93,7 @@ final class ClusterRole {
         sections.put(
                 "shardedIndexConsistency",
                 () -> config.get().map(ConfigServer::indexConsistency).orElseGet(BsonDocument::new));
-        member.leaderTasks().add(leadership -> {
+        member.leaderTasks().addWhen(member.set().identity()::isAttached, leadership -> {
             MemberStore store = new MemberStore(
                     member.views(),
                     member.collections(),
@@ -105,6 +112,11 @@ final class ClusterRole {
                 leading.close();
             };
         });
+    }
+
+    /** Whether this member is a shard that has been added to a cluster. */
+    boolean hasShardIdentity() {
+        return shard.get() != null && shard.get().identity().isPresent();
     }
 
     /** For a table that is made once. */

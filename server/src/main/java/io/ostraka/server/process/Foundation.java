@@ -196,6 +196,7 @@ final class Foundation implements AutoCloseable {
     /** Begins to answer. */
     void serve(
             CommandTable commands,
+            ClusterFence fence,
             Member member,
             ClusterTimeSource time,
             DefaultConcerns concerns,
@@ -203,7 +204,7 @@ final class Foundation implements AutoCloseable {
             QueryAnalyzer analyzer) {
         AccessControl control =
                 access.forMember(new ProcessState(() -> dispatcher.table(), cursors, operations), member);
-        CommandTable own = commands.and(control.commands());
+        CommandTable own = commands.and(fence.around(control.commands()));
         FailPoints failPoints = new FailPoints(cursors);
         boolean tests = settings.parameters().testCommands();
         CommandTable table = tests ? own.and(List.of(failPoints.command())) : own;

@@ -10,9 +10,11 @@ import io.ostraka.command.admin.Role;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.command.sampling.QueryAnalyzer;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.node.command.NodeCommands;
 import io.ostraka.node.command.replication.MemberRole;
 import io.ostraka.node.command.replication.MemberSections;
+import io.ostraka.node.disk.Scrubber;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.member.MemberSettings;
@@ -133,7 +135,10 @@ public final class MemberProcess implements AutoCloseable {
             member.set().group().watch(foundation::roleChanged);
             foundation.whenSessionEnds(member.transactions()::sessionEnded);
             QueryAnalyzer analyzer = MemberAnalyzer.sampler(member, client.join(), foundation.address());
-            foundation.serve(table(analyzer), member, member.clock(), member.concerns(), member.rules(), analyzer);
+            ClusterFence fence = new ClusterFence(settings.kind, member.set(), cluster::hasShardIdentity);
+            foundation.serve(
+                    table(analyzer, fence), fence, member, member.clock(), member.concerns(), member.rules(), analyzer);
+            member.set().identity().checkForOriginal(member.internal("startup", Deadline.never(process.clock())));
             foundation.everySecond(() -> member.views().keySampler().tick(process.clock()));
             foundation.everySecond(() -> member.failure()
                     .ifPresentOrElse(cause -> failStop(cause, process.hooks()), member::runMaintenance));
@@ -222,7 +227,7 @@ public final class MemberProcess implements AutoCloseable {
         return new MemberProcess(process, settings);
     }
 
-    private CommandTable table(QueryAnalyzer analyzer) {
+    private CommandTable table(QueryAnalyzer analyzer, ClusterFence fence) {
         Map<String, Supplier<? extends BsonValue>> sections = new LinkedHashMap<>(MemberSections.of(member));
         sections.putAll(cluster.sections());
         LongAdder elections = new LongAdder();
@@ -247,8 +252,9 @@ public final class MemberProcess implements AutoCloseable {
         all.add(ConnPoolStatsCommand.of(foundation.client(member.clock()), _ -> new BsonDocument()));
         all.addAll(MemberAnalyzer.commands(member));
         all.addAll(cluster.commands());
+        all.add(fence.rejoinCommand());
         all.add(member.views().keySampler().command(member.settings().clock()));
-        return CommandTable.of(NodeCommands.transactional(member, all));
+        return CommandTable.of(fence.around(NodeCommands.transactional(member, all)));
     }
 
     private List<Parameters.Parameter> parameters() {
@@ -256,6 +262,12 @@ public final class MemberProcess implements AutoCloseable {
         all.addAll(List.of(
                 diskReserve(),
                 keySampling(),
+                Parameters.Parameter.number(
+                        "scrubMegabytesPerSecond",
+                        Scrubber.DEFAULT_MEGABYTES_PER_SECOND,
+                        0,
+                        10_000,
+                        member.scrubber()::setMegabytesPerSecond),
                 Parameters.Parameter.number(
                         "transactionLifetimeLimitSeconds",
                         Transactions.LIFETIME_SECONDS,

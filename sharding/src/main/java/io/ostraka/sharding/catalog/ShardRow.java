@@ -3,6 +3,7 @@ package io.ostraka.sharding.catalog;
 import io.ostraka.core.placement.ShardId;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.bson.BsonArray;
@@ -10,8 +11,10 @@ import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
+import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
+import org.bson.types.ObjectId;
 
 /**
  * A row of {@code config.shards}.
@@ -42,11 +45,29 @@ public record ShardRow(ShardId id, String set, List<String> hosts, boolean drain
                 row);
     }
 
-    /** The same shard at other addresses. */
+    /** The replica set that this shard is bound to. Empty until it has reported to config servers that record it. */
+    public Optional<ObjectId> replicaSetId() {
+        return Optional.ofNullable(document.get("replicaSetId"))
+                .map(id -> id.asObjectId().getValue());
+    }
+
+    /** The version of the replica set configuration from which the hosts were taken, or -1. */
+    public long configVersion() {
+        return document.getNumber("replSetConfigVersion", new BsonInt64(-1)).longValue();
+    }
+
+    public ShardRow boundTo(Optional<ObjectId> replicaSetId, long configVersion) {
+        BsonDocument row = document.clone().append("replSetConfigVersion", new BsonInt64(configVersion));
+        replicaSetId.ifPresentOrElse(
+                value -> row.put("replicaSetId", new BsonObjectId(value)), () -> row.remove("replicaSetId"));
+        return of(row);
+    }
+
+    /** Returns this shard at other addresses, not yet bound to the replica set there. */
     public ShardRow at(List<String> newHosts) {
         BsonDocument row = document.clone();
         row.put("host", new BsonString(set + "/" + String.join(",", newHosts)));
-        return of(row);
+        return of(row).boundTo(Optional.empty(), -1);
     }
 
     /** The zones it belongs to, called tags in the row. */

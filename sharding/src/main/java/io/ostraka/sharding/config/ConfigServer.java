@@ -55,6 +55,7 @@ import io.ostraka.sharding.protocol.MembershipRequests.JoinRequest;
 import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.sharding.stats.TransitionCounters;
 import io.ostraka.wire.client.ClusterClient;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -227,9 +228,25 @@ public final class ConfigServer implements AutoCloseable {
         }
     }
 
+    private void readdressConfigShard() {
+        List<String> hosts = ReplicaSetClient.hostsOf(parts.connectionString().get());
+        Void unused = services.withShardsLocked(untilClosed, () -> {
+            services.catalog().shards().stream()
+                    .filter(shard ->
+                            shard.id().equals(ShardId.CONFIG) && !shard.hosts().equals(hosts))
+                    .forEach(shard -> parts.store()
+                            .commit(List.of(new CatalogStore.Change.Put(
+                                    ClusterCatalog.SHARDS, shard.at(hosts).document()))));
+            return null;
+        });
+    }
+
     private boolean tell() {
         boolean all = true;
         for (ShardRow shard : services.catalog().shards()) {
+            if (shard.id().equals(ShardId.CONFIG)) {
+                readdressConfigShard();
+            }
             BsonDocument join = new JoinRequest(
                             shard.id(),
                             Optional.empty(),

@@ -8,6 +8,7 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.request.ShardWriteRequests.CreateLikeRequest;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
@@ -38,6 +39,7 @@ import io.ostraka.sharding.protocol.MembershipRequests.DropLeftRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.JoinRequest;
 import io.ostraka.sharding.protocol.Replies.JoinReply;
 import io.ostraka.sharding.protocol.ShardingOption;
+import io.ostraka.sharding.remote.ReplicaSetProbe;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -95,6 +97,8 @@ public final class PlacementCommands {
         Optional<ShardIdentity> get();
 
         void put(ShardIdentity identity, Operation operation);
+
+        ReplicaSetProbe probe();
     }
 
     public PlacementCommands(
@@ -189,8 +193,20 @@ public final class PlacementCommands {
                         mine.get().shard(), mine.get().clusterId().toHexString());
             }
         }
-        if (!request.onlyAsk().orElse(false) && !mine.equals(Optional.of(identity))) {
-            identities.put(identity, operation);
+        // Only addShard sets onlyAsk. Without it, the config servers are reporting their addresses.
+        boolean reported = request.onlyAsk().isEmpty();
+        if (reported && mine.isEmpty()) {
+            throw ErrorCode.SHARDING_STATE_NOT_INITIALIZED.because(
+                    "This server does not have the data of shard '%s'. See docs/operations/recovery.md.",
+                    request.shard());
+        }
+        String config = request.configsvrConnectionString();
+        if (!request.onlyAsk().orElse(false)
+                && !mine.map(ShardIdentity::configConnectionString).equals(Optional.of(config))) {
+            identities.put(
+                    mine.map(known -> known.follow(config, reported, identities.probe(), operation))
+                            .orElse(identity),
+                    operation);
         }
         List<String> databases = new ArrayList<>();
         for (String name : views.catalog().databases()) {

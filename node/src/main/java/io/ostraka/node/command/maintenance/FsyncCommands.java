@@ -1,17 +1,14 @@
 package io.ostraka.node.command.maintenance;
 
-import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
-
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.command.spec.AdminSpecs;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.set.ReplicaSet;
-import io.ostraka.node.write.Proposer;
-import io.ostraka.node.write.WriteGate;
+import io.ostraka.node.disk.FsyncLock;
 import io.ostraka.storage.Engine;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
@@ -26,7 +23,8 @@ import org.bson.BsonString;
  * { fsyncUnlock: 1 }                                               →  { info, lockCount }
  * </pre>
  *
- * Locking the primary blocks writes on the whole replica set until it is unlocked or restarted. Reads continue.
+ * Locking the primary blocks writes on the whole replica set until it is unlocked or restarted. A locked secondary
+ * only stops replicating. Reads continue.
  */
 public final class FsyncCommands {
     private static final long TIMEOUT_MILLIS = 90_000;
@@ -34,13 +32,11 @@ public final class FsyncCommands {
     private record Fsync(boolean lock, long timeoutMillis) {}
 
     private final Engine engine;
-    private final ReplicaSet set;
-    private final WriteGate gate;
+    private final FsyncLock lock;
 
-    public FsyncCommands(Engine engine, ReplicaSet set, Proposer proposer) {
+    public FsyncCommands(Engine engine, FsyncLock lock) {
         this.engine = engine;
-        this.set = set;
-        gate = proposer.gate();
+        this.lock = lock;
     }
 
     public List<Command<?>> all() {
@@ -58,22 +54,12 @@ public final class FsyncCommands {
 
     private BsonDocument fsync(Fsync request, Operation operation) {
         if (!request.lock) {
-            engine.flush();
+            if (!engine.files().isFrozen()) {
+                engine.flush();
+            }
             return new BsonDocument("numFiles", new BsonInt32(1));
         }
-        if (!set.group().leadership().isPresent()) {
-            throw NOT_WRITABLE_PRIMARY.because(
-                    "fsyncLock must run on the primary. It blocks writes on the whole replica set, so any "
-                            + "member's files can then be copied.");
-        }
-        long count = gate.lock(operation, request.timeoutMillis * 1_000_000);
-        try {
-            engine.flush();
-            engine.keepFiles(true);
-        } catch (RuntimeException e) {
-            long unused = gate.unlock();
-            throw e;
-        }
+        long count = lock.lock(operation, TimeUnit.MILLISECONDS.toNanos(request.timeoutMillis));
         return new BsonDocument("info", new BsonString("now locked against writes, use db.fsyncUnlock() to unlock"))
                 .append("lockCount", new BsonInt64(count))
                 .append("seeAlso", new BsonString("http://dochub.mongodb.org/core/fsynccommand"));
@@ -81,8 +67,7 @@ public final class FsyncCommands {
 
     /** Unlocks, or throws IllegalOperation if not locked. */
     private BsonDocument unlock() {
-        long left = gate.unlock();
-        engine.keepFiles(false);
+        long left = lock.unlock();
         return new BsonDocument("info", new BsonString("fsyncUnlock completed"))
                 .append("lockCount", new BsonInt64(left));
     }

@@ -37,6 +37,7 @@ public final class MemberSections {
         sections.put("storageEngine", MemberSections::engine);
         sections.put("catalogStats", () -> catalog(member.views().catalog()));
         sections.put("rocksdb", () -> rocksdb(member));
+        sections.put("scrub", member.scrubber()::status);
         return sections;
     }
 
@@ -82,6 +83,9 @@ public final class MemberSections {
                                 engine.property("is-write-stopped") + engine.property("actual-delayed-write-rate") > 0))
                 .append("diskUsedBytes", new BsonInt64(disk.usedBytes()))
                 .append("diskTotalBytes", new BsonInt64(disk.totalBytes()))
+                .append(
+                        "diskReserveBytes",
+                        new BsonInt64(member.parts().proposer().reserve().bytes()))
                 .append("recordsBytes", new BsonInt64(member.engine().estimatedBytes(Family.RECORDS)))
                 .append("indexBytes", new BsonInt64(member.engine().estimatedBytes(Family.INDEX)))
                 .append("oplogBytes", new BsonInt64(member.engine().estimatedBytes(Family.OPLOG)))

@@ -13,11 +13,14 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.node.set.FormatVersion;
+import io.ostraka.node.set.MemberRequests;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.config.shards.ShardBinding.Authority;
 import io.ostraka.sharding.protocol.MembershipRequests.JoinRequest;
 import io.ostraka.sharding.protocol.Replies.JoinReply;
 import io.ostraka.storage.Stamp;
@@ -36,17 +39,18 @@ import org.bson.types.ObjectId;
 /**
  * {@code addShard}: takes a replica set into the cluster.
  *
- * <pre>{ addShard: "set/host:port[,host:port]", name: shard? }  →  { shardAdded: shard }</pre>
+ * <pre>{ addShard: "set/host:port[,host:port]", name: shard?, force: bool? }  →  { shardAdded: shard }</pre>
  *
  * Members that were not named are found by asking one that was. The set must have been started as a shard
  * ({@code --shardsvr}) and belong to no other cluster; its databases come along, unless another shard has one of the
- * same name. Asking again changes nothing but the addresses, which follow the set.
+ * same name. Asking again changes nothing but the addresses, as far as {@link ShardBinding} allows.
  * Shards report their own addresses with {@code existingOnly: true}, so that a removed shard does not rejoin.
  */
 public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Request> {
-    record Request(String set, List<String> hosts, Optional<String> name, boolean existingOnly) {}
+    record Request(String set, List<String> hosts, Optional<String> name, Authority authority) {}
 
     private final ConfigServices services;
+    private final ShardBinding binding;
     private final Supplier<ObjectId> clusterId;
     private final Supplier<String> configConnectionString;
 
@@ -54,6 +58,7 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
             ConfigServices services, Supplier<ObjectId> clusterId, Supplier<String> configConnectionString) {
         super(ShardingSpecs.ADD_SHARD.forwarded().withParser(AddShardCommand::parseRequest));
         this.services = services;
+        binding = new ShardBinding(services, clusterId);
         this.clusterId = clusterId;
         this.configConnectionString = configConnectionString;
     }
@@ -71,11 +76,12 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
                         "Invalid shard address '%s'; expected set/host:port,host:port", target);
             }
         }
+        Authority operator = fields.bool("force", false) ? Authority.FORCE : Authority.OPERATOR;
         return new Request(
                 slash < 0 ? "" : target.substring(0, slash),
                 hosts,
                 fields.string("name"),
-                fields.bool("existingOnly", false));
+                fields.bool("existingOnly", false) ? Authority.REPORT : operator);
     }
 
     @Override
@@ -119,13 +125,13 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
                     "The shard name 'config' is reserved. To use the config servers as a shard, run "
                             + "transitionFromDedicatedConfigServer.");
         }
-        add(new Joining(id, set, hosts, primary(hello, hosts)), request.existingOnly, operation);
+        add(new Joining(id, set, hosts, primary(hello, hosts)), request.authority, operation);
         return RawDocument.of(new BsonDocument("shardAdded", new BsonString(id.name())));
     }
 
     /** Whether who answers there is of a set: members that have moved are known by their old addresses for a moment. */
     private boolean isOf(String set, String host, Operation operation) {
-        BsonDocument hello = hello(new Request(set, List.of(host), Optional.empty(), false), operation);
+        BsonDocument hello = hello(new Request(set, List.of(host), Optional.empty(), Authority.REPORT), operation);
         return hello.getString("setName", new BsonString("")).getValue().equals(set);
     }
 
@@ -139,17 +145,32 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
         String set = connection.substring(0, connection.indexOf('/'));
         List<String> hosts =
                 Arrays.asList(connection.substring(connection.indexOf('/') + 1).split(","));
-        BsonDocument hello = hello(new Request(set, hosts, Optional.empty(), false), operation);
-        add(new Joining(ShardId.CONFIG, set, hosts, primary(hello, hosts)), false, operation);
+        BsonDocument hello = hello(new Request(set, hosts, Optional.empty(), Authority.REPORT), operation);
+        add(new Joining(ShardId.CONFIG, set, hosts, primary(hello, hosts)), Authority.OPERATOR, operation);
     }
 
     private BsonDocument hello(Request request, Operation operation) {
         CommandException last = null;
+        List<String> detached = new ArrayList<>();
         for (String host : request.hosts) {
             try {
                 return services.direct()
                         .call(host, "admin", new BsonDocument("hello", new BsonInt32(1)), operation.deadline());
             } catch (CommandException e) {
+                last = e;
+                if (e.code() == ErrorCode.NOT_PRIMARY_OR_SECONDARY && request.authority != Authority.REPORT) {
+                    detached.add(host);
+                }
+            }
+        }
+        for (String host : detached) {
+            try {
+                binding.attach(host, request.set, request.name, operation);
+                return hello(new Request(request.set, List.of(host), request.name, Authority.REPORT), operation);
+            } catch (CommandException e) {
+                if (e.code() != ErrorCode.NOT_WRITABLE_PRIMARY) {
+                    throw e;
+                }
                 last = e;
             }
         }
@@ -161,7 +182,7 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
     private record Joining(ShardId id, String set, List<String> hosts, String primary) {}
 
     /** One at a time: two sets with a database of the same name must not both come in. */
-    private void add(Joining joining, boolean existingOnly, Operation operation) {
+    private void add(Joining joining, Authority authority, Operation operation) {
         Void unused = services.withShardsLocked(operation, () -> {
             for (ShardRow other : services.catalog().shards()) {
                 if (other.id().equals(joining.id) && !other.set().equals(joining.set)) {
@@ -177,9 +198,11 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
                     .filter(row -> row.id().equals(joining.id))
                     .findFirst();
             if (existing.isPresent()) {
+                joined(joining, true, operation);
+                ShardRow next = binding.follow(existing.get(), joining.hosts, joining.primary, authority, operation);
                 joined(joining, false, operation);
-                follow(existing.get(), joining.hosts);
-            } else if (!existingOnly) {
+                follow(next);
+            } else if (authority != Authority.REPORT) {
                 List<String> databases = joined(joining, true, operation);
                 services.catalog().lockedDatabases(databases, () -> take(joining, databases, operation));
             }
@@ -187,11 +210,12 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
         });
     }
 
-    private void follow(ShardRow known, List<String> hosts) {
-        if (!known.hosts().equals(hosts)) {
-            services.store()
-                    .commit(List.of(new CatalogStore.Change.Put(
-                            ClusterCatalog.SHARDS, known.at(hosts).document())));
+    private void follow(ShardRow claimed) {
+        // Zones can have changed while the replica set was being checked.
+        ShardRow known = services.catalog().shard(claimed.id());
+        ShardRow next = known.at(claimed.hosts()).boundTo(claimed.replicaSetId(), claimed.configVersion());
+        if (!next.equals(known)) {
+            services.store().commit(List.of(new CatalogStore.Change.Put(ClusterCatalog.SHARDS, next.document())));
         }
     }
 
@@ -242,8 +266,11 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
         }
         upgradeFormat(joining, operation);
         List<String> unused = joined(joining, false, operation);
-        ShardRow shard = ShardRow.create(
-                joining.id, joining.set, joining.hosts, services.store().tick());
+        ShardRow shard = binding.bind(
+                ShardRow.create(
+                        joining.id, joining.set, joining.hosts, services.store().tick()),
+                joining.primary,
+                operation);
         changes.add(new CatalogStore.Change.Put(ClusterCatalog.SHARDS, shard.document()));
         changes.add(services.changelog()
                 .change(
@@ -264,13 +291,23 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
                                 "admin",
                                 new BsonDocument(FeatureCompatibilityRequest.INTERNAL_NAME, new BsonInt32(1)),
                                 operation.deadline());
+                BsonDocument status = services.direct()
+                        .call(
+                                joining.primary,
+                                "admin",
+                                new MemberRequests.MemberStatusRequest(Optional.empty()).toBson(),
+                                operation.deadline());
+                if (FormatVersion.supportedBy(status) < services.store().formatVersion()) {
+                    throw olderRelease(joining);
+                }
             }
         } catch (CommandException e) {
-            throw e.code() == ErrorCode.COMMAND_NOT_FOUND
-                    ? ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
-                            "Cannot add shard '%s': it runs an older release than the cluster. Upgrade it first.",
-                            joining.set)
-                    : e;
+            throw e.code() == ErrorCode.COMMAND_NOT_FOUND ? olderRelease(joining) : e;
         }
+    }
+
+    private static CommandException olderRelease(Joining joining) {
+        return ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
+                "Cannot add shard '%s': it runs an older release than the cluster. Upgrade it first.", joining.set);
     }
 }

@@ -1,0 +1,154 @@
+package io.ostraka.acceptance.recovery;
+
+import static io.ostraka.acceptance.recovery.LocalMembers.copy;
+import static io.ostraka.acceptance.recovery.LocalMembers.documents;
+import static io.ostraka.acceptance.recovery.ReplicaSets.data;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mongodb.WriteConcern;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import io.ostraka.acceptance.recovery.LocalMembers.Node;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.InProcess;
+import io.ostraka.core.file.Directories;
+import io.ostraka.server.process.MemberProcess.Kind;
+import io.ostraka.server.process.RouterProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cluster follows a stale, recovered, copied or emptied member only at an operator's command. */
+class ClusterIdentityTest {
+    @TempDir
+    Path root;
+
+    private final LocalMembers members = new LocalMembers();
+    private RouterProcess router;
+    private MongoClient client;
+    private List<Node> config;
+    private List<Node> shard;
+
+    private void start(int configServers, int shardMembers) {
+        config = members.replicaSet(Kind.CONFIG, root.resolve("config"), configServers);
+        shard = members.replicaSet(Kind.SHARD, root.resolve("shard"), shardMembers);
+        startRouter(config.getFirst());
+        addShard(shard.getFirst(), "");
+        data(client).withWriteConcern(new WriteConcern(shardMembers)).insertMany(documents(0, 100, 1));
+    }
+
+    private void startRouter(Node configServer) {
+        if (router != null) {
+            client.close();
+            router.close();
+        }
+        router = RouterProcess.start(InProcess.settings(0, Optional.empty()), "config/" + configServer.address());
+        client = MongoClients.create("mongodb://" + router.address());
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+        router.close();
+        members.close();
+    }
+
+    private void addShard(Node node, String options) {
+        new Admin(client).run("{addShard: 'rs/" + node.address() + "'" + options + "}");
+    }
+
+    private String shardHosts() {
+        return new Admin(client).config("shards").find().first().getString("host");
+    }
+
+    @Test
+    void aStaleMemberWithoutItsLogNeverReplacesTheMajority() throws IOException {
+        start(1, 3);
+        Node stale = shard.getLast();
+        stale.close();
+        data(client).insertMany(documents(100, 1_000, 1));
+        Directories.delete(stale.directory().resolve("raft"));
+        assertThatThrownBy(() -> members.restart(stale)).hasMessageContaining("raft is missing");
+
+        Files.createDirectory(stale.directory().resolve("raft.recover"));
+        Node recovered = members.restart(stale);
+        assertThat(data(recovered.client()).countDocuments()).isEqualTo(100);
+        assertThatThrownBy(() -> addShard(recovered, ", existingOnly: true")).hasMessageContaining("detached");
+        assertThatThrownBy(() -> addShard(recovered, "")).hasMessageContaining("still has a primary");
+        assertThat(data(client).countDocuments()).isEqualTo(1_000);
+
+        shard.forEach(Node::close);
+        addShard(recovered, "");
+        startRouter(config.getFirst());
+        assertThat(data(client).countDocuments()).isEqualTo(100);
+
+        Node returned = members.restart(shard.get(0));
+        members.restart(shard.get(1));
+        ReplicaSets.awaitPrimary(returned.client());
+        assertThatThrownBy(() -> addShard(returned, ", existingOnly: true"))
+                .hasMessageContaining("another replica set ID");
+        assertThat(shardHosts()).isEqualTo("rs/" + recovered.address());
+    }
+
+    @Test
+    void aCopyIsNotFollowedButAMovedMemberIs() throws IOException {
+        start(1, 1);
+        Node original = shard.getFirst();
+        Node copy = members.start(Kind.SHARD, LocalMembers.crashImage(original.process(), root.resolve("copy")));
+        ReplicaSets.reconfigure(copy.client(), 2, copy.address());
+        assertThatThrownBy(() -> addShard(copy, "")).hasMessageContaining("still has a primary");
+        original.close();
+        assertThatThrownBy(() -> addShard(copy, ", existingOnly: true")).hasMessageContaining("detached");
+
+        Node moved = members.start(Kind.SHARD, original.directory());
+        ReplicaSets.reconfigure(moved.client(), 2, moved.address());
+        Awaiting.await(() -> shardHosts().equals("rs/" + moved.address()));
+    }
+
+    @Test
+    void anEmptiedShardOrOneWithoutItsRoleIsAnError() throws IOException {
+        start(1, 1);
+        Node original = shard.getFirst();
+        original.close();
+        try (Node _ = members.start(
+                Kind.ALONE, original.directory(), original.process().port())) {
+            assertThatThrownBy(() -> data(client).countDocuments()).hasMessageContaining("without --shardsvr");
+        }
+        Directories.delete(original.directory());
+        Node empty = members.restart(original);
+        ReplicaSets.initiate(empty.client(), empty.address());
+        assertThatThrownBy(() -> data(client).countDocuments()).hasMessageContaining("does not have a shard's data");
+        assertThatThrownBy(() -> addShard(empty, "")).hasMessageContaining("force: true");
+
+        addShard(empty, ", force: true");
+        assertThat(data(client).countDocuments()).isZero();
+    }
+
+    @Test
+    void aRecoveredConfigServerActsOnlyAfterRejoinCluster() throws IOException {
+        start(2, 1);
+        Path directory = LocalMembers.crashImage(config.getLast().process(), root.resolve("copy"));
+        Files.move(directory.resolve("raft"), directory.resolve("raft.recover"));
+        Node recovered = members.start(Kind.CONFIG, directory);
+        assertThatThrownBy(() -> recovered.admin().run("{rejoinCluster: 1}"))
+                .hasMessageContaining("still has a primary");
+        Supplier<String> followed =
+                () -> shard.getFirst().admin().run("{shardingState: 1}").getString("configServer");
+        assertThat(followed.get()).doesNotContain(recovered.address());
+
+        config.forEach(Node::close);
+        recovered.admin().run("{rejoinCluster: 1}");
+        Awaiting.await(() -> followed.get().equals("config/" + recovered.address()));
+        startRouter(recovered);
+        new Admin(client).run("{shardCollection: 'd.c', key: {_id: 1}}");
+        assertThat(data(client).countDocuments()).isEqualTo(100);
+    }
+}

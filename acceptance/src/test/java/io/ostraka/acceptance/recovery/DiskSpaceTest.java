@@ -1,0 +1,150 @@
+package io.ostraka.acceptance.recovery;
+
+import static io.ostraka.acceptance.recovery.LocalMembers.documents;
+import static io.ostraka.acceptance.recovery.ReplicaSets.data;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import io.ostraka.acceptance.recovery.LocalMembers.Node;
+import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.core.file.Directories;
+import io.ostraka.server.process.MemberProcess.Kind;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The disk reserve, the release of deleted data, and the scrub. */
+class DiskSpaceTest {
+    private static final String FULL = "{setParameter: 1, diskReserveMegabytes: 1000000000}";
+    private static final String OUT_OF_SPACE = "available disk space";
+
+    @TempDir
+    Path root;
+
+    private final LocalMembers members = new LocalMembers();
+
+    @AfterEach
+    void close() {
+        members.close();
+    }
+
+    @Test
+    void onlyWritesThatFreeSpacePassTheReserve() {
+        Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
+        MongoClient client = node.client();
+        data(client).insertMany(documents(0, 10, 10));
+        try (ClientSession session = client.startSession()) {
+            session.startTransaction();
+            data(client).insertOne(session, new Document());
+            node.admin().run(FULL);
+            assertThatThrownBy(session::commitTransaction).hasMessageContaining(OUT_OF_SPACE);
+            session.startTransaction();
+            assertThatThrownBy(() -> data(client).insertOne(session, new Document()))
+                    .hasMessageContaining(OUT_OF_SPACE);
+            session.abortTransaction();
+            session.withTransaction(() -> data(client).deleteOne(session, new Document("_id", 0)));
+        }
+        for (String command : List.of(
+                "{create: 'e'}",
+                "{findAndModify: 'c', update: {$set: {a: 1}}}",
+                "{createIndexes: 'c', indexes: [{key: {a: 1}, name: 'a'}]}",
+                "{aggregate: 'c', pipeline: [{$out: 'e'}], cursor: {}}",
+                "{aggregate: 'c', pipeline: [{$set: {a: 1}}, {$merge: 'c'}], cursor: {}}",
+                "{cloneCollectionAsCapped: 'c', toCollection: 'e', size: 100000}")) {
+            assertThatThrownBy(() -> client.getDatabase("d").runCommand(Document.parse(command)), "%s", command)
+                    .hasMessageContaining(OUT_OF_SPACE);
+        }
+        assertThat(data(client).countDocuments()).isEqualTo(9);
+        data(client).drop();
+        assertThat(client.getDatabase("d").listCollectionNames()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, true", "1, false", "2, true"})
+    void deletedDataLeavesAFullDisk(int size, boolean drop) {
+        List<Node> nodes = members.replicaSet(Kind.ALONE, root, size);
+        MongoCollection<Document> data =
+                data(nodes.getFirst().client()).withWriteConcern(new com.mongodb.WriteConcern(size));
+        data.insertMany(documents(0, 200, 60_000));
+        for (Node node : nodes) {
+            node.admin().run("{fsync: 1}");
+            node.process().member().set().raft().ifPresent(raft -> raft.save().join());
+            node.admin().run(FULL);
+            Awaiting.await(() -> tableBytes(node).orElse(0) > 24_000_000);
+        }
+        if (drop) {
+            data.drop();
+        } else {
+            data.deleteMany(Document.parse("{_id: {$gte: 10}}"));
+        }
+        // The oplog keeps its copy of the documents.
+        nodes.forEach(node -> Awaiting.await(() -> tableBytes(node).orElse(Long.MAX_VALUE) < 14_000_000));
+        assertThat(data.countDocuments()).isEqualTo(drop ? 0 : 10);
+    }
+
+    /** Counts a file that checkpoints share once. Empty if files changed meanwhile. */
+    private static OptionalLong tableBytes(Node node) {
+        try {
+            Map<Path, Long> sizes = new HashMap<>();
+            for (Path entry : LocalMembers.entries(node.directory())) {
+                if (entry.toString().endsWith(".sst")) {
+                    sizes.put(entry.getFileName(), Files.size(node.directory().resolve(entry)));
+                }
+            }
+            return OptionalLong.of(
+                    sizes.values().stream().mapToLong(Long::longValue).sum());
+        } catch (IOException | UncheckedIOException changed) {
+            return OptionalLong.empty();
+        }
+    }
+
+    @Test
+    void thePrimaryRejectsWritesThatAMajorityHasNoSpaceFor() {
+        List<Node> nodes = members.replicaSet(Kind.ALONE, root, 2);
+        nodes.getLast().admin().run(FULL);
+        assertThatThrownBy(() -> Awaiting.await(() -> !data(nodes.getFirst().client())
+                        .insertOne(new Document())
+                        .wasAcknowledged()))
+                .hasMessageContainingAll(OUT_OF_SPACE, nodes.getLast().address());
+    }
+
+    @Test
+    void theScrubNamesADamagedTable() throws IOException {
+        Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
+        data(node.client()).insertMany(documents(0, 100, 5_000));
+        node.admin().run("{fsync: 1}");
+        Path table = Collections.max(
+                Directories.list(node.directory().resolve("db"), ".*sst"),
+                Comparator.comparingLong(file -> file.toFile().length()));
+        try (FileChannel file = FileChannel.open(table, StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.allocate(8), file.size() / 2);
+        }
+        node.admin().run("{setParameter: 1, scrubMegabytesPerSecond: 1000}");
+        Supplier<List<String>> damaged = () -> node.admin()
+                .run("{serverStatus: 1}")
+                .get("scrub", Document.class)
+                .getList("damagedFiles", String.class);
+        Awaiting.await(() -> !damaged.get().isEmpty());
+        assertThat(damaged.get()).containsExactly(table.toString());
+    }
+}

@@ -1,0 +1,181 @@
+package io.ostraka.node.disk;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Clock;
+import io.ostraka.node.apply.Applier;
+import io.ostraka.node.set.ReplicaSet;
+import io.ostraka.node.view.Views;
+import io.ostraka.replication.raft.RaftGroup;
+import io.ostraka.storage.DiskReserve;
+import io.ostraka.storage.Engine;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Frees disk space and scrubs on a background thread. Thread-safe. */
+@NullMarked
+public final class DiskMaintenance implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskMaintenance.class);
+    private static final long PLAN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long CHECKPOINT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long REPLICATION_TIMEOUT_MILLIS = 5_000;
+
+    /** Less than this is not worth a flush or a checkpoint. */
+    private static final long MIN_BYTES = 8 << 20;
+
+    private final Engine engine;
+    private final Applier applier;
+    private final ReplicaSet set;
+    private final DiskReserve reserve;
+    private final LongSupplier freeBytes;
+    private final Clock clock;
+    private final SpaceReclaimer reclaimer;
+    private final Scrubber scrubber;
+    private final Operation operation;
+    private final AtomicBoolean running = new AtomicBoolean();
+    private final ExecutorService worker = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().daemon().name("disk-maintenance").factory());
+    private long plannedNanos;
+    private long checkpointNanos;
+    private boolean wasLow;
+
+    public DiskMaintenance(
+            Engine engine,
+            Applier applier,
+            Views views,
+            ReplicaSet set,
+            DiskReserve reserve,
+            LongSupplier freeBytes,
+            Clock clock) {
+        this.engine = engine;
+        this.applier = applier;
+        this.set = set;
+        this.reserve = reserve;
+        this.freeBytes = freeBytes;
+        this.clock = clock;
+        reclaimer = new SpaceReclaimer(engine, applier, views, freeBytes, clock);
+        scrubber = new Scrubber(engine.files(), applier, () -> set.raft().map(RaftGroup::files), clock);
+        operation = Operation.ofProcess("disk maintenance", "admin", Deadline.never(clock));
+        plannedNanos = clock.nanos();
+        checkpointNanos = plannedNanos;
+    }
+
+    public Scrubber scrubber() {
+        return scrubber;
+    }
+
+    /** Starts a round unless one is running. Called once a second. */
+    public void tick() {
+        if (worker.isShutdown() || !running.compareAndSet(false, true)) {
+            return;
+        }
+        if (Thread.currentThread().isVirtual()) {
+            run(); // A simulation must schedule all work itself.
+        } else {
+            worker.execute(this::run);
+        }
+    }
+
+    private void run() {
+        try {
+            scrubber.step();
+            if (!engine.files().isFrozen()) {
+                freeSpace();
+            }
+        } catch (CommandException | NoSuchFileException e) {
+            LOG.debug("Disk maintenance was interrupted", e);
+        } catch (IOException | RuntimeException e) {
+            if (!worker.isShutdown()) {
+                LogEvent.log(
+                        LOG.atWarn(),
+                        20_000_907,
+                        "Disk maintenance failed and will be retried: {reason}",
+                        e.toString());
+            }
+        } finally {
+            running.set(false);
+        }
+    }
+
+    private void freeSpace() throws IOException {
+        boolean low = reserve.isReached();
+        if (low && !wasLow) {
+            LogEvent.log(
+                    LOG.atWarn(), 20_000_908, "Free disk space is below the reserve of {bytes} bytes", reserve.bytes());
+        }
+        wasLow = low;
+        long start = clock.nanos();
+        if (low) {
+            engine.files().unlessFrozen(applier::trimJournal);
+            long unflushed = engine.files().flushBytes();
+            if (unflushed >= 2 * MIN_BYTES && freeBytes.getAsLong() > unflushed) {
+                engine.flush();
+            }
+        }
+        if (low || start - plannedNanos >= PLAN_INTERVAL_NANOS) {
+            plannedNanos = start;
+            reclaimer.plan(low);
+            engine.files().unlessFrozen(engine.files()::recordManifest);
+        }
+        while (clock.nanos() - start < ROUND_NANOS && reclaimer.step(low)) {
+            operation.checkAlive();
+        }
+        Optional<RaftGroup> raft = set.raft();
+        if (raft.isPresent()) {
+            renewCheckpoint(raft.get(), low);
+        }
+    }
+
+    /** A Raft checkpoint keeps the table files of its time on disk, and the log after it. */
+    private void renewCheckpoint(RaftGroup raft, boolean low) throws IOException {
+        raft.files().setDiskLow(low);
+        boolean due = clock.nanos() - checkpointNanos >= CHECKPOINT_INTERVAL_NANOS;
+        if (!due && !low) {
+            return;
+        }
+        long held = size(raft.files().checkpointFiles().stream().filter(engine.files()::isObsoleteTable))
+                + (low && due ? size(raft.files().closedSegments().stream()) : 0);
+        if (held < MIN_BYTES || freeBytes.getAsLong() < engine.files().flushBytes() + MIN_BYTES) {
+            return;
+        }
+        Operation bounded = operation.task("checkpoint", Deadline.in(clock, REPLICATION_TIMEOUT_MILLIS));
+        if (raft.isCheckpointCurrent()) {
+            set.askForNoop(bounded); // Each checkpoint needs a log position of its own.
+        } else {
+            checkpointNanos = clock.nanos();
+            applier.prepareSave();
+            var _ = bounded.await(raft.save());
+        }
+    }
+
+    private static long size(Stream<Path> files) {
+        return files.mapToLong(file -> file.toFile().length()).sum();
+    }
+
+    /** Starts no more work. Closing the engine ends a running compaction. */
+    public void stop() {
+        worker.shutdown();
+        operation.kill(ErrorCode.INTERRUPTED_AT_SHUTDOWN.because("interrupted at shutdown"));
+    }
+
+    /** Waits for the thread. Call it after closing the engine. */
+    @Override
+    public void close() {
+        worker.close();
+    }
+}

@@ -1,0 +1,151 @@
+package io.ostraka.node.disk;
+
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.time.Clock;
+import io.ostraka.replication.ReplicatedState;
+import io.ostraka.replication.raft.RaftFiles;
+import io.ostraka.storage.StoreFiles;
+import io.ostraka.storage.TableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Verifies a member's immutable files in turn, at a limited average rate. Only one thread may call {@link #step}. */
+@NullMarked
+public final class Scrubber {
+    public static final long DEFAULT_MEGABYTES_PER_SECOND = 4;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
+
+    /** A pass is charged at least this much, so that a small store is not read all the time. */
+    private static final long MIN_PASS_BYTES = 240 << 20;
+
+    private static final int MAX_LISTED_FILES = 100;
+
+    @FunctionalInterface
+    private interface Verifier {
+        void verify(Path file) throws IOException;
+    }
+
+    private record Target(Path file, Verifier verifier) {}
+
+    private final StoreFiles files;
+    private final ReplicatedState state;
+    private final Supplier<Optional<RaftFiles>> raft;
+    private final Clock clock;
+    private final Deque<Target> remaining = new ArrayDeque<>();
+    private final Set<Path> damaged = ConcurrentHashMap.newKeySet();
+    private final AtomicLong verifiedBytes = new AtomicLong();
+    private final AtomicLong passes = new AtomicLong();
+    private volatile long bytesPerSecond = DEFAULT_MEGABYTES_PER_SECOND << 20;
+    private long debtBytes = MIN_PASS_BYTES;
+    private long passBytes;
+
+    Scrubber(StoreFiles files, ReplicatedState state, Supplier<Optional<RaftFiles>> raft, Clock clock) {
+        this.files = files;
+        this.state = state;
+        this.raft = raft;
+        this.clock = clock;
+    }
+
+    /** Sets the rate; 0 stops scrubbing. */
+    public void setMegabytesPerSecond(long megabytes) {
+        bytesPerSecond = megabytes << 20;
+    }
+
+    /** Does one second's share of the work. */
+    void step() throws IOException {
+        debtBytes = Math.max(0, debtBytes) - bytesPerSecond;
+        if (debtBytes >= 0) {
+            return;
+        }
+        if (remaining.isEmpty()) {
+            startPass();
+        }
+        while (debtBytes < 0 && !remaining.isEmpty()) {
+            verify(remaining.removeFirst());
+        }
+        if (remaining.isEmpty()) {
+            debtBytes += Math.max(0, MIN_PASS_BYTES - passBytes);
+            damaged.removeIf(file -> !isInUse(file));
+            passes.incrementAndGet();
+        }
+    }
+
+    private void startPass() throws IOException {
+        List<Target> targets = new ArrayList<>();
+        files.tables().forEach(table -> targets.add(new Target(table, TableFiles::verifyUnmapped)));
+        Optional<RaftFiles> log = raft.get();
+        if (log.isPresent()) {
+            log.get().closedSegments().forEach(segment -> targets.add(new Target(segment, RaftFiles::verifySegment)));
+            for (Path file : log.get().checkpointFiles()) {
+                if (file.endsWith("CURRENT") || files.isObsoleteTable(file)) {
+                    targets.add(new Target(file, state::verifySaved));
+                }
+            }
+        }
+        // A member that restarts often must not verify only the first files.
+        Collections.rotate(targets, (int) clock.wallMillis());
+        remaining.addAll(targets);
+        passBytes = 0;
+    }
+
+    private void verify(Target target) {
+        Path file = target.file();
+        long size = file.toFile().length();
+        debtBytes += size;
+        passBytes += size;
+        try {
+            target.verifier().verify(file);
+            verifiedBytes.addAndGet(size);
+            damaged.remove(file);
+        } catch (IOException e) {
+            if (isInUse(file)) {
+                damaged.add(file);
+                LogEvent.log(
+                        LOG.atError(),
+                        20_000_906,
+                        "{file} is damaged: {reason}. Resync this member or restore a backup; see docs/operations/recovery.md",
+                        file,
+                        e.getMessage());
+            }
+        }
+    }
+
+    /** Compaction and log truncation delete files during a pass. */
+    private boolean isInUse(Path file) {
+        return file.startsWith(files.directory()) ? files.tables().contains(file) : Files.exists(file);
+    }
+
+    /** Returns {@code serverStatus().scrub}. */
+    public BsonDocument status() {
+        return new BsonDocument("passes", new BsonInt64(passes.get()))
+                .append("verifiedBytes", new BsonInt64(verifiedBytes.get()))
+                .append("damagedFileCount", new BsonInt32(damaged.size()))
+                .append(
+                        "damagedFiles",
+                        new BsonArray(damaged.stream()
+                                .sorted()
+                                .limit(MAX_LISTED_FILES)
+                                .map(file -> new BsonString(file.toString()))
+                                .toList()));
+    }
+}

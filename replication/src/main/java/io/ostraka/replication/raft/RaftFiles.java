@@ -1,0 +1,116 @@
+package io.ostraka.replication.raft;
+
+import io.ostraka.core.file.Directories;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.replication.ReplicatedState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.FileChunkProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lists and verifies a member's Raft log and checkpoint, and stops changes to them. Thread-safe. */
+@NullMarked
+public final class RaftFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(RaftFiles.class);
+
+    private final Path group;
+    private final ReplicatedState state;
+    private final LogRetention retention;
+    private volatile boolean locked;
+    private int writers;
+    private volatile @Nullable Path damaged;
+
+    RaftFiles(Path group, ReplicatedState state, LogRetention retention) {
+        this.group = group;
+        this.state = state;
+        this.retention = retention;
+    }
+
+    /** A locked member stores no entries, votes or checkpoints. See {@link RaftGroup#isIdle} for those in progress. */
+    public synchronized void setLocked(boolean on) {
+        locked = on;
+    }
+
+    /** While disk space is low, the member keeps less of its log. */
+    public void setDiskLow(boolean low) {
+        retention.setDiskLow(low);
+    }
+
+    /** A member stops replicating before its disk is too full to flush, which would stop the process. */
+    boolean acceptsEntries() {
+        return !locked && state.hasRoom();
+    }
+
+    /** Returns false if the files are locked. Otherwise the caller must call {@link #endWrite}. */
+    synchronized boolean beginWrite() {
+        writers += locked ? 0 : 1;
+        return !locked;
+    }
+
+    synchronized void endWrite() {
+        writers--;
+    }
+
+    synchronized boolean hasWriters() {
+        return writers > 0;
+    }
+
+    public List<Path> checkpointFiles() throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (Checkpoints.Checkpoint checkpoint : Checkpoints.list(group.resolve("sm"))) {
+            files.addAll(Directories.list(checkpoint.path(), ".*"));
+        }
+        return files;
+    }
+
+    public List<Path> closedSegments() throws IOException {
+        return SegmentFile.list(group).stream()
+                .filter(segment -> segment.last().isPresent())
+                .map(SegmentFile::path)
+                .toList();
+    }
+
+    /** Throws if one of the {@link #closedSegments} is damaged. */
+    public static void verifySegment(Path path) throws IOException {
+        try {
+            SegmentFile segment = SegmentFile.of(path);
+            segment.checkComplete(segment.scan());
+        } catch (RaftFailure e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    /** Verifies each checkpoint file before its first bytes are sent, so that damage does not spread. */
+    void verifyOutgoing(SnapshotChunkProto chunk) throws IOException {
+        Path known = damaged;
+        if (known != null && Files.exists(known)) {
+            // Do not send all other files again only to fail at this one.
+            state.verifySaved(known);
+        }
+        damaged = null;
+        for (FileChunkProto part : chunk.getFileChunksList()) {
+            if (part.getOffset() == 0) {
+                Path file = group.resolve(part.getFilename());
+                try {
+                    state.verifySaved(file);
+                } catch (IOException e) {
+                    damaged = file;
+                    LogEvent.log(
+                            LOG.atError(),
+                            20_000_904,
+                            "Cannot send {file} to another member: {reason}. Step this member down and resync it",
+                            file,
+                            e.getMessage());
+                    throw e;
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.ostraka.server.process;
+
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandDecorator;
+import io.ostraka.command.spec.ShardingSpecs;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.node.set.MemberRequests;
+import io.ostraka.node.set.ReplicaSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** Rejects the requests of other cluster processes that this member must not serve; see decision 45. */
+@NullMarked
+final class ClusterFence {
+    /** The commands with which the config servers inspect and attach a replica set. */
+    private static final Set<String> OPEN = Set.of("ping", "shardingState", "rejoinCluster");
+
+    private static final Set<String> BETWEEN_MEMBERS = Set.of(
+            MemberRequests.RaftRequest.NAME,
+            MemberRequests.JoinSetRequest.NAME,
+            MemberRequests.PromiseRequest.NAME,
+            MemberRequests.NoopRequest.NAME,
+            MemberRequests.MemberStatusRequest.NAME);
+
+    private final MemberProcess.Kind kind;
+    private final ReplicaSet set;
+    private final BooleanSupplier hasShardIdentity;
+
+    ClusterFence(MemberProcess.Kind kind, ReplicaSet set, BooleanSupplier hasShardIdentity) {
+        this.kind = kind;
+        this.set = set;
+        this.hasShardIdentity = hasShardIdentity;
+    }
+
+    List<Command<?>> around(List<Command<?>> commands) {
+        return commands.stream()
+                .<Command<?>>map(command -> OPEN.contains(command.name()) || BETWEEN_MEMBERS.contains(command.name())
+                        ? command
+                        : new Fenced<>(command, this))
+                .toList();
+    }
+
+    Command<?> rejoinCommand() {
+        return ShardingSpecs.REJOIN_CLUSTER.withParser(_ -> 1).handle((_, operation) -> {
+            if (kind != MemberProcess.Kind.CONFIG && !operation.client().ofCluster()) {
+                throw ErrorCode.ILLEGAL_OPERATION.because(
+                        "rejoinCluster runs on the config server primary. For a shard, run sh.addShard() on a router.");
+            }
+            if (kind == MemberProcess.Kind.CONFIG && operation.client().ofCluster()) {
+                throw ErrorCode.ILLEGAL_OPERATION.because("%s is a config server, not a shard", set.connectionString());
+            }
+            set.identity().rejoin(operation);
+            return new BsonDocument();
+        });
+    }
+
+    private void check(Operation operation) {
+        if (kind != MemberProcess.Kind.ALONE) {
+            set.identity().checkAttached(operation);
+        }
+        boolean routed = operation.options().shardVersion().isPresent()
+                || operation.options().databaseVersion().isPresent();
+        if (routed && kind != MemberProcess.Kind.CONFIG && !hasShardIdentity.getAsBoolean()) {
+            if (set.group().leadership().isEmpty()) {
+                throw set.notPrimary();
+            }
+            throw ErrorCode.SHARDING_STATE_NOT_INITIALIZED.because(
+                    "%s received a request for a shard, but %s. See docs/operations/recovery.md.",
+                    set.connectionString(),
+                    kind == MemberProcess.Kind.ALONE
+                            ? "was started without --shardsvr"
+                            : "does not have a shard's data");
+        }
+    }
+
+    private record Fenced<R>(Command<R> inner, ClusterFence fence) implements CommandDecorator<R> {
+        @Override
+        public RawDocument run(R request, Operation operation) {
+            if (operation.client().ofCluster()) {
+                fence.check(operation);
+            }
+            return inner.run(request, operation);
+        }
+    }
+}
