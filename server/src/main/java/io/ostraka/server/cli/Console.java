@@ -1,7 +1,6 @@
 package io.ostraka.server.cli;
 
 import io.ostraka.core.Allowed;
-import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.server.process.Watchdog;
 import java.io.PrintStream;
@@ -19,6 +18,7 @@ final class Console {
 
     private final CountDownLatch asked = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
+    private final FatalExit fatal = new FatalExit();
     private final AtomicInteger code = new AtomicInteger();
 
     PrintStream out() {
@@ -83,24 +83,14 @@ final class Console {
         }
     }
 
-    /** Exits at once. No shutdown code runs, since it may depend on what failed; acknowledged writes are on disk. */
+    /** Exits at once, with {@link ExitCode#FATAL}. */
     void abort(Throwable cause) {
-        try {
-            LogEvent.log(LOG.atError(), 20_000_037, "Exiting after a fatal error: {reason}", cause.toString(), cause);
-            System.out.flush();
-        } finally {
-            Runtime.getRuntime().halt(ExitCode.FATAL.number());
-        }
+        fatal.abort(cause);
     }
 
-    /** Aborts when a background thread dies of an {@link Error} or virtual threads stop running. */
+    /** Aborts when a background thread dies of an {@link Error}, the heap stays full or virtual threads stop running. */
     void abortOnFatalErrors() {
-        Thread.setDefaultUncaughtExceptionHandler((thread, cause) -> {
-            if (cause instanceof Error) {
-                abort(cause);
-            }
-            LogEvent.log(LOG.atError(), 20_000_036, "Thread {thread} ended unexpectedly", thread.getName(), cause);
-        });
+        Thread.setDefaultUncaughtExceptionHandler(fatal);
         Thread unused = Thread.ofPlatform()
                 .daemon()
                 .name("watchdog")

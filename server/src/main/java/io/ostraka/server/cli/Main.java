@@ -60,7 +60,10 @@ public final class Main {
 
     private static ExitCode run(Console console, String command, List<String> arguments) {
         return switch (command) {
-            case "cluster", "demo" -> ClusterCommand.run(console, arguments, command.equals("demo"));
+            case "cluster", "demo" -> {
+                FilePermissions.restrictNewFiles();
+                yield ClusterCommand.run(console, arguments, command.equals("demo"));
+            }
             case "train" -> Training.run(console, arguments); // for the launcher
             case "lab" -> runTool("io.ostraka.lab.cli.LabCommand", arguments);
             case "backup", "restore" ->

@@ -84,6 +84,10 @@ final class ServerCommand {
     }
 
     private ExitCode serve(ServerSettings settings, List<String> arguments) {
+        boolean privateFiles = !StartParameters.honorsSystemUmask(settings.parameters());
+        if (privateFiles) {
+            FilePermissions.restrictNewFiles();
+        }
         ServerLog.Rotation rotation =
                 settings.logRotate().equals("reopen") ? ServerLog.Rotation.REOPEN : ServerLog.Rotation.RENAME;
         try (ServerLog log = ServerLog.open(
@@ -108,6 +112,9 @@ final class ServerCommand {
             console.abortOnFatalErrors();
             console.onUserSignal(log::rotate);
             Precompilation.start(console, settings);
+            if (privateFiles && settings.role() != ServerSettings.Role.ROUTER) {
+                FilePermissions.restrictExisting(settings.dbpath());
+            }
             AutoCloseable server = start(process, settings);
             try (HttpEndpoint _ =
                     settings.http().isEmpty() ? null : startHttp(settings.http().get(), process.security(), server)) {
@@ -277,6 +284,7 @@ final class ServerCommand {
     private static void writePid(Path path) {
         try {
             Files.writeString(path, ProcessHandle.current().pid() + "\n", StandardCharsets.UTF_8);
+            FilePermissions.publish(path);
         } catch (IOException e) {
             throw new StartRefused("The pid file " + path + " cannot be written: " + e.getMessage());
         }

@@ -26,6 +26,7 @@ public record StartParameters(Duration sessionTimeout, boolean testCommands, Map
             "enableTestCommands",
             "orphanCleanupDelaySecs",
             "tlsUseSystemCA",
+            "honorSystemUmask",
             "startupVerificationMegabytes");
 
     public StartParameters {
@@ -51,7 +52,7 @@ public record StartParameters(Duration sessionTimeout, boolean testCommands, Map
         return new StartParameters(
                 Duration.ofMinutes(minutes(values.getOrDefault(
                         "localLogicalSessionTimeoutMinutes", Long.toString(Sessions.TIMEOUT.toMinutes())))),
-                flag(values.getOrDefault("enableTestCommands", "0")),
+                flag("enableTestCommands", values.getOrDefault("enableTestCommands", "0")),
                 others);
     }
 
@@ -68,11 +69,20 @@ public record StartParameters(Duration sessionTimeout, boolean testCommands, Map
                 + MINUTES_MAX + ", not '" + text + "'.");
     }
 
-    private static boolean flag(String text) {
+    /** Whether new files get the permissions of the inherited umask instead of being private. */
+    public static boolean honorsSystemUmask(List<String> given) {
+        String name = "honorSystemUmask";
+        return given.stream()
+                .filter(each -> each.startsWith(name + "="))
+                .map(each -> flag(name, each.substring(name.length() + 1)))
+                .reduce(false, (_, last) -> last);
+    }
+
+    private static boolean flag(String name, String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "1", "true" -> true;
             case "0", "false" -> false;
-            default -> throw new StartRefused("--setParameter enableTestCommands takes 1 or 0, not '" + text + "'.");
+            default -> throw new StartRefused("--setParameter " + name + " takes 1 or 0, not '" + text + "'.");
         };
     }
 

@@ -6,6 +6,7 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.lang.ref.Reference;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
@@ -15,7 +16,10 @@ import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Detects that all carrier threads are blocked, logs a thread dump and reports the failure. Run it on a platform thread. */
+/**
+ * Detects that all carrier threads are blocked, logs a thread dump and reports the failure. Dies of an {@link
+ * OutOfMemoryError} if the heap stays full. Run it on a platform thread.
+ */
 @NullMarked
 public final class Watchdog implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger("CONTROL");
@@ -24,9 +28,13 @@ public final class Watchdog implements Runnable {
     /** Checks are counted, not timed, so that a suspended process or a long GC pause is one missed check. */
     private static final int MAX_MISSED_CHECKS = 60;
 
+    private static final int MAX_FULL_HEAP_CHECKS = 5;
+    private static final int PROBE_CHUNK_BYTES = 64 << 10;
+
     private final Executor virtualThreads;
     private final Clock clock;
     private final Consumer<Throwable> onStall;
+    private int fullHeapChecks;
 
     public Watchdog(Executor virtualThreads, Clock clock, Consumer<Throwable> onStall) {
         this.virtualThreads = virtualThreads;
@@ -40,6 +48,7 @@ public final class Watchdog implements Runnable {
         while (missed.getAndIncrement() < MAX_MISSED_CHECKS) {
             virtualThreads.execute(() -> missed.set(0));
             clock.pause(INTERVAL_NANOS);
+            checkHeap();
         }
         try {
             logThreadDump();
@@ -48,6 +57,22 @@ public final class Watchdog implements Runnable {
         } finally {
             onStall.accept(
                     new IllegalStateException("No virtual thread has run for " + MAX_MISSED_CHECKS + " seconds"));
+        }
+    }
+
+    /** A nearly full heap can keep the collector busy for hours without failing a small allocation, so try a large one. */
+    private void checkHeap() {
+        Runtime runtime = Runtime.getRuntime();
+        long needed = Math.min(runtime.maxMemory() / 16, 128 << 20);
+        boolean full = runtime.maxMemory() - runtime.totalMemory() + runtime.freeMemory() < needed;
+        fullHeapChecks = full ? fullHeapChecks + 1 : 0;
+        if (fullHeapChecks >= MAX_FULL_HEAP_CHECKS) {
+            byte[][] probe = new byte[(int) (needed / PROBE_CHUNK_BYTES)][PROBE_CHUNK_BYTES];
+            try {
+                fullHeapChecks = 0;
+            } finally {
+                Reference.reachabilityFence(probe);
+            }
         }
     }
 
