@@ -6,6 +6,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import io.ostraka.storage.Stamp;
@@ -42,6 +43,7 @@ class StoredDataTest {
             Admin admin = new Admin(client);
             admin.run("{balancerStop: 1}");
             Format1Data.verify(client);
+            assertOneSeries(client.getDatabase("old").getCollection("series"));
             admin.run("{shardCollection: 'old.before', key: {k: 'hashed'}}");
             assertThat(admin.row("old.before")).doesNotContainKey("hashVersion");
             assertThat(directory.resolve("config/ostraka.stamp")).content().contains("format=1");
@@ -119,6 +121,20 @@ class StoredDataTest {
                         .containsExactlyInAnyOrderElementsOf(all);
             }
         }
+    }
+
+    /** The first release stored the metadata {b: 1, a: 2} unsorted. */
+    private static void assertOneSeries(MongoCollection<Document> series) {
+        series.insertOne(Document.parse("{_id: 'new', t: {$date: 2000}, m: {b: 1, a: 2}}"));
+        assertThat(series.countDocuments(Document.parse("{m: {b: 1, a: 2}}"))).isEqualTo(2);
+        Awaiting.await(() -> series.countDocuments(Document.parse("{m: {a: 2, b: 1}}")) == 2);
+        assertThat(series.aggregate(List.of(Document.parse("{$sortByCount: '$m'}"))))
+                .containsExactly(Document.parse("{_id: {a: 2, b: 1}, count: 2}"));
+        assertThat(series.countDocuments(Document.parse("{m: {$ne: {b: 1, a: 2}}}")))
+                .isZero();
+        assertThat(series.deleteMany(Document.parse("{_id: 'new', m: {$in: [{b: 1, a: 2}]}}"))
+                        .getDeletedCount())
+                .isOne();
     }
 
     private void unzip(String resource) throws IOException {

@@ -20,6 +20,7 @@ import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.collection.TemporaryCollectionCleaner;
 import io.ostraka.node.crud.Editor;
 import io.ostraka.node.crud.Inserter;
+import io.ostraka.node.crud.MetadataSorter;
 import io.ostraka.node.disk.DiskMaintenance;
 import io.ostraka.node.disk.FsyncLock;
 import io.ostraka.node.disk.Scrubber;
@@ -196,6 +197,11 @@ public final class Member implements AutoCloseable {
         tasks.add(tasks.supervised(
                 "out-clean-up", leadership -> new TemporaryCollectionCleaner(parts, during(leadership)).run()));
         tasks.add(tasks.supervised("member-disks", leadership -> MemberDisks.watch(set, during(leadership))));
+        tasks.add(tasks.supervised(
+                "time-series-metadata",
+                leadership -> new MetadataSorter(
+                                parts, editor(new Bypass(true, true)), () -> context(() -> {}), during(leadership))
+                        .run()));
         tasks.add(tasks.supervised("set-follows", leadership -> followConfig(during(leadership))));
         tasks.add(tasks.supervised(
                 "session-records",
