@@ -204,9 +204,9 @@ final class DdlAssembler {
             return "to " + draft.target() + (draft.replaces ? ", replacing it" : "");
         }
         return Stream.of("index", "indexes", "spec")
-                .filter(draft.request::containsKey)
+                .flatMap(field -> Stream.ofNullable(draft.request.get(field)))
                 .findFirst()
-                .map(field -> indexNames(draft.request.get(field)))
+                .map(DdlAssembler::indexNames)
                 .orElse("");
     }
 

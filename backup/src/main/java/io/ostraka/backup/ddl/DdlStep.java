@@ -66,7 +66,8 @@ record DdlStep(BsonTimestamp time, Kind kind, String name, String namespace, Bso
             if (change instanceof Change.Row row) {
                 if (new BsonString("c").equals(row.header().get("op"))) {
                     event(time, row.header().toBson()).ifPresent(steps);
-                } else if (config && row.header().find("o2") instanceof RawCursor key) {
+                } else if (config && row.header().find("o2") != null) {
+                    RawCursor key = row.header().find("o2");
                     metadata(time, row.header(), written(changes, row.after(), key.document()))
                             .ifPresent(steps);
                 }
@@ -89,6 +90,7 @@ record DdlStep(BsonTimestamp time, Kind kind, String name, String namespace, Bso
         NamespaceKind kind = NamespaceKind.of(namespace);
         boolean internal = header.containsKey("moved")
                 || kind == NamespaceKind.INTERNAL
+                || kind == NamespaceKind.SHARDING
                 || (kind != NamespaceKind.ORDINARY && name.equals("create"));
         return internal
                 ? Optional.empty()
