@@ -34,8 +34,13 @@ import org.bson.Document;
 /** A member, or a cluster of two shards, whose stores a test can read directly. */
 final class InspectedDeployment implements AutoCloseable {
     /** Servers write these in the background, so only their options and indexes are compared. */
-    private static final Set<String> VOLATILE =
-            Set.of("config.mongos", "config.rangeDeletions", "config.transactions", "config.sampledQueries");
+    private static final Set<String> VOLATILE = Set.of(
+            "config.mongos",
+            "config.rangeDeletions",
+            "config.transactions",
+            "config.transaction_coordinators",
+            "config.decidedTransactions",
+            "config.sampledQueries");
 
     /** Histories grow with every test case, so only their first documents are compared. */
     private static final Set<String> HISTORIES =
