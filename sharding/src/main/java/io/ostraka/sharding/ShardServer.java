@@ -239,7 +239,7 @@ public final class ShardServer implements AutoCloseable {
     public List<Command<?>> commands() {
         List<Command<?>> all = new ArrayList<>(placement.all());
         all.addAll(mover.commands());
-        transactions.commands().forEach(command -> all.add(StateGate.of(command, member.set(), member.views())));
+        transactions.commands().forEach(command -> all.add(StateGate.of(command, member.set())));
         all.addAll(resharder.commands());
         all.add(SplitCommand.of(splitter, member.views()));
         all.add(SplitCommand.sizes(member.views()));

@@ -91,6 +91,14 @@ public final class ClusterByHand implements AutoCloseable {
         sets.get(set).forEach(MemberProcess::close);
     }
 
+    public void stopSecondary(String set) {
+        sets.get(set).stream()
+                .filter(process -> !process.member().isLeader())
+                .findFirst()
+                .orElseThrow()
+                .close();
+    }
+
     /** Stops all config servers. */
     public void stopConfigServers() {
         sets.get(CONFIG).forEach(MemberProcess::close);

@@ -107,14 +107,14 @@ public final class NodeCommands {
         };
         for (Command<?> each : SnapshotReads.wrap(documents(parts), now)) {
             all.add(new LocalDatabaseSwitch(
-                    StateGate.of(each, member.set(), member.views()),
+                    StateGate.of(each, member.set()),
                     each,
                     local,
                     namespace -> member.views().shown().containsKey(namespace)));
         }
         new TransactionCommands(member.transactionEnds())
                 .all()
-                .forEach(each -> all.add(StateGate.of(each, member.set(), member.views())));
+                .forEach(each -> all.add(StateGate.of(each, member.set())));
         member.transactions().whenEnded(parts.cursors()::killTransaction);
         all.addAll(new ReplicaSetCommands(
                         snapshots(member),
@@ -132,8 +132,7 @@ public final class NodeCommands {
                             member.note(data, operation);
                             return new BsonDocument();
                         }),
-                member.set(),
-                member.views()));
+                member.set()));
         all.addAll(new FsyncCommands(member.engine(), member.fsyncLock()).all());
         all.addAll(new MaintenanceCommands(
                         member.views(),
@@ -143,7 +142,7 @@ public final class NodeCommands {
                 .all());
         new BackupCommands(member.parts(), member.set(), member.backups())
                 .all()
-                .forEach(each -> all.add(StateGate.of(each, member.set(), member.views())));
+                .forEach(each -> all.add(StateGate.of(each, member.set())));
         StoredConcerns concerns = member.concerns();
         all.add(AdminSpecs.GET_DEFAULT_RW_CONCERN
                 .withParser(fields -> fields.bool("inMemory", false))
@@ -152,10 +151,9 @@ public final class NodeCommands {
                 AdminSpecs.SET_DEFAULT_RW_CONCERN
                         .withParser(ConcernDefaults::parse)
                         .handle((wanted, operation) -> shown(Optional.of(concerns.change(wanted, operation)), member)),
-                member.set(),
-                member.views()));
+                member.set()));
         all.addAll(new ClusterSettingsCommands(member.rules(), member::upgradeFormat)
-                .all(command -> StateGate.of(command, member.set(), member.views())));
+                .all(command -> StateGate.of(command, member.set())));
         return List.copyOf(all);
     }
 

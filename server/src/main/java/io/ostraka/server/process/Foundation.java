@@ -16,6 +16,7 @@ import io.ostraka.command.dispatch.Dispatcher;
 import io.ostraka.command.dispatch.OpCounters;
 import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.dispatch.SlowOperations;
+import io.ostraka.command.dispatch.WriteConcernGate;
 import io.ostraka.command.sampling.QueryAnalyzer;
 import io.ostraka.command.session.SessionTerminator;
 import io.ostraka.command.session.Sessions;
@@ -24,6 +25,7 @@ import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Operations;
 import io.ostraka.node.command.analyzer.AnalyzerCommands;
 import io.ostraka.node.command.support.SourceStage;
+import io.ostraka.node.command.support.WriteConcern;
 import io.ostraka.node.member.Member;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
@@ -204,7 +206,9 @@ final class Foundation implements AutoCloseable {
             QueryAnalyzer analyzer) {
         AccessControl control =
                 access.forMember(new ProcessState(() -> dispatcher.table(), cursors, operations), member);
-        CommandTable own = commands.and(fence.around(control.commands()));
+        CommandTable ungated = commands.and(fence.around(control.commands()));
+        CommandTable own =
+                CommandTable.of(WriteConcernGate.wrap(ungated.all(), new WriteConcern(member.set(), member.views())));
         FailPoints failPoints = new FailPoints(cursors);
         boolean tests = settings.parameters().testCommands();
         CommandTable table = tests ? own.and(List.of(failPoints.command())) : own;

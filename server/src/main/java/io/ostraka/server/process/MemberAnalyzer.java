@@ -32,7 +32,7 @@ final class MemberAnalyzer {
                         member.settings(),
                         member::formatVersion)
                 .all().stream()
-                        .<Command<?>>map(command -> StateGate.of(command, member.set(), member.views()))
+                        .<Command<?>>map(command -> StateGate.of(command, member.set()))
                         .toList();
     }
 

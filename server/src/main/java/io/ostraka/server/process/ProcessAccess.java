@@ -46,7 +46,7 @@ final class ProcessAccess {
                         parameters,
                         settings.ids(),
                         query -> Foundation.filter(settings, query),
-                        command -> StateGate.of(command, member.set(), member.views())));
+                        command -> StateGate.of(command, member.set())));
     }
 
     private AccessControl create(ProcessState process, UserDirectory directory) {

@@ -6,21 +6,18 @@ import static io.ostraka.core.error.ErrorCode.NOT_PRIMARY_OR_SECONDARY;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandDecorator;
 import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.set.MemberState;
 import io.ostraka.node.set.ReplicaSet;
-import io.ostraka.node.view.Views;
 import org.bson.BsonString;
 
 /**
- * Runs writes only on the primary, and reads on a secondary only if the read preference allows it. Waits for the write
- * concern.
+ * Runs writes only on the primary, and reads on a secondary only if the read preference allows it.
  */
-public record StateGate<R>(Command<R> inner, ReplicaSet set, Views views) implements CommandDecorator<R> {
-    public static Command<?> of(Command<?> command, ReplicaSet set, Views views) {
-        return new StateGate<>(command, set, views);
+public record StateGate<R>(Command<R> inner, ReplicaSet set) implements CommandDecorator<R> {
+    public static Command<?> of(Command<?> command, ReplicaSet set) {
+        return new StateGate<>(command, set);
     }
 
     @Override
@@ -28,23 +25,7 @@ public record StateGate<R>(Command<R> inner, ReplicaSet set, Views views) implem
         if (set().group().leadership().isEmpty()) {
             checkSecondary(operation);
         }
-        RawDocument reply = inner.run(request, operation);
-        if (!writes() || operation.options().writeConcern().isEmpty() || reply.find("writeConcernError") != null) {
-            return reply;
-        }
-        return new WriteConcern(set())
-                .await(views.time(), operation)
-                .map(error -> new RawBuilder()
-                        .elements(reply)
-                        .put("writeConcernError", RawDocument.of(error))
-                        .build())
-                .orElse(reply);
-    }
-
-    /** Commit and abort are writes, although they are exempt from admission control. */
-    private boolean writes() {
-        return needs().kind() == CommandRequirements.Kind.WRITE
-                || needs().kind() == CommandRequirements.Kind.CONTROL && inTransactions();
+        return inner.run(request, operation);
     }
 
     private void checkSecondary(Operation operation) {

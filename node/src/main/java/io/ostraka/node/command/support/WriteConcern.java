@@ -4,57 +4,51 @@ import static io.ostraka.core.error.ErrorCode.UNKNOWN_REPL_WRITE_CONCERN;
 import static io.ostraka.core.error.ErrorCode.UNSATISFIABLE_WRITE_CONCERN;
 import static io.ostraka.core.error.ErrorCode.WRITE_CONCERN_TIMEOUT;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.WriteConcernGate;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetConfig;
+import io.ostraka.node.view.Views;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
-import org.bson.BsonInt32;
-import org.bson.BsonString;
+import org.bson.BsonNumber;
 import org.bson.BsonValue;
 
 /** Waits for write concerns beyond a majority, and for tag modes. The write remains if the wait fails. */
-final class WriteConcern {
+public final class WriteConcern implements WriteConcernGate.Replication {
     private final ReplicaSet set;
+    private final Views views;
 
-    WriteConcern(ReplicaSet set) {
+    public WriteConcern(ReplicaSet set, Views views) {
         this.set = set;
+        this.views = views;
     }
 
-    /** Waits until enough members have applied {@code time}, and returns any {@code writeConcernError}. */
-    Optional<BsonDocument> await(long time, Operation operation) {
-        Optional<RawDocument> concern = operation.options().writeConcern();
-        BsonValue w = concern.map(given -> given.get("w")).orElse(null);
-        boolean byAny = w == null
-                || w.isString() && w.asString().getValue().equals("majority")
-                || w.isNumber() && w.asNumber().longValue() <= 1;
-        if (byAny) {
-            return Optional.empty(); // The common case needs no configuration lookup.
+    @Override
+    public Supplier<Optional<BsonDocument>> prepare(Command<?> command, RawDocument concern, Operation operation) {
+        // The concern of a forwarded sharding command describes the shards, for which the router waits.
+        boolean forwarded = command.needs().internal() && !command.inTransactions();
+        return forwarded || operation.database().equals("local")
+                ? Optional::empty
+                : () -> set.config().flatMap(config -> await(config, concern, operation));
+    }
+
+    private Optional<BsonDocument> await(SetConfig config, RawDocument concern, Operation operation) {
+        BsonValue w = concern.get("w");
+        long millis = concern.get("wtimeout") instanceof BsonNumber number ? number.longValue() : 0;
+        Predicate<List<SetConfig.Member>> enough = enough(config, w);
+        if (!enough.test(config.members())) {
+            throw UNSATISFIABLE_WRITE_CONCERN.because("Not enough data-bearing nodes");
         }
-        Optional<SetConfig> config = set.config();
-        if (config.isEmpty()) {
-            return Optional.empty();
-        }
-        long millis = concern.get().get("wtimeout") instanceof org.bson.BsonNumber number ? number.longValue() : 0;
-        try {
-            Predicate<List<SetConfig.Member>> enough = enough(config.get(), w);
-            if (!enough.test(config.get().members())) {
-                throw UNSATISFIABLE_WRITE_CONCERN.because("Not enough data-bearing nodes");
-            }
-            if (w.isNumber() && w.asNumber().longValue() <= config.get().majority()) {
-                return Optional.empty();
-            }
-            boolean met = set.awaitApplied(time, enough, millis, operation);
-            return met ? Optional.empty() : Optional.of(late(concern.get()));
-        } catch (CommandException refused) {
-            return Optional.of(error(
-                    refused, new BsonDocument("writeConcern", concern.get().toBson())));
-        }
+        boolean met = (w.isNumber() && w.asNumber().longValue() <= config.majority())
+                || set.awaitApplied(views.time(), enough, millis, operation);
+        return met ? Optional.empty() : Optional.of(late(concern));
     }
 
     private static Predicate<List<SetConfig.Member>> enough(SetConfig config, BsonValue w) {
@@ -82,15 +76,8 @@ final class WriteConcern {
     }
 
     private static BsonDocument late(RawDocument concern) {
-        return error(
+        return WriteConcernGate.error(
                 WRITE_CONCERN_TIMEOUT.because("waiting for replication timed out; the write was applied"),
                 new BsonDocument("wtimeout", BsonBoolean.TRUE).append("writeConcern", concern.toBson()));
-    }
-
-    private static BsonDocument error(CommandException error, BsonDocument info) {
-        return new BsonDocument("code", new BsonInt32(error.number()))
-                .append("codeName", new BsonString(error.codeName()))
-                .append("errmsg", new BsonString(error.getMessage()))
-                .append("errInfo", info);
     }
 }
