@@ -265,6 +265,11 @@ class OversizedInputTest {
         String text = "'" + "x".repeat(1_000_000) + "'";
         String let = "let: {v: {$range: [0, 500000]}}";
         List<String> requests = List.of(
+                "{aggregate: 'c', pipeline: [{$set: {t: " + text + "}}, {$set: {" + fields("'$t'") + "}}], cursor: {}}",
+                "{aggregate: 'c', pipeline: [{$set: {t: " + text + "}}, {$group: {_id: 1, " + fields("{$first: '$t'}")
+                        + "}}], cursor: {}}",
+                "{aggregate: 'c', pipeline: [{$set: {t: " + text + "}}, {$setWindowFields: {output: {"
+                        + fields("{$max: '$t'}") + "}}}], cursor: {}}",
                 "{find: 'c', filter: {b: " + text + ", a: {$in: " + numbers + "}}}",
                 "{find: 'c', filter: {$or: [" + ("{b: {$in: " + few + "}, a: {$in: " + few + "}},").repeat(3_000)
                         + "]}}",
@@ -313,5 +318,9 @@ class OversizedInputTest {
             }
         }
         SERVERS.assertServing(host);
+    }
+
+    private static String fields(String value) {
+        return IntStream.range(0, 1_000).mapToObj(i -> "f" + i + ": " + value).collect(Collectors.joining(", "));
     }
 }

@@ -11,7 +11,7 @@ public final class ParsedSize {
     private static final long VALUE_BYTES = 48;
     private static final long FIELD_BYTES = 96;
     private static final long CONTAINER_BYTES = 128;
-    private static final long PATH_PART_BYTES = 256;
+    private static final long PATH_PART_BYTES = 512;
     private static final long PATTERN_BYTES = 512;
     private static final long BRANCH_BYTES = 4_096;
 

@@ -7,12 +7,14 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.OUT_CANNOT_BE_CAPPED;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.DefinitionLimit;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ListedOptions;
 import io.ostraka.node.lock.LockSet;
@@ -123,6 +125,7 @@ public final class CollectionWriter {
             }
         }
 
+        DefinitionLimit.check(parts.views().catalog(), RawDocument.of(definition.options()));
         changes.catalog(new CatalogChange.Create(entry));
         BsonDocument command = new BsonDocument("create", new BsonString(namespace.collection()));
         command.putAll(definition.options());
@@ -381,6 +384,7 @@ public final class CollectionWriter {
                     existing.orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
             BsonDocument options = modification.options().apply(entry);
             if (!options.equals(entry.options())) {
+                DefinitionLimit.check(parts.views().catalog(), RawDocument.of(options));
                 changes.catalog(new CatalogChange.SetOptions(entry.ident(), options));
             }
             modification.index().ifPresent(change -> {

@@ -81,6 +81,7 @@ public final class WindowExecutor implements BlockingStage {
             public RawDocument next() {
                 RawDocument document = partition.get(at);
                 for (int i = 0; i < found.size(); i++) {
+                    context.interruption().check();
                     BsonValue value = found.get(i).get(at);
                     if (!Values.isMissing(value)) {
                         document = FieldSetter.addField(
