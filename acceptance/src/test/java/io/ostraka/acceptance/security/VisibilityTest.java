@@ -26,7 +26,7 @@ class VisibilityTest {
     private static final String LOOSE = "collation: {locale: 'en', strength: 1, alternate: 'shifted'}";
     private static AccessCluster cluster;
 
-    private record Server(String host, MongoClient root, MongoClient tenant) {}
+    record Server(String host, MongoClient root, MongoClient tenant) {}
 
     private static final List<Server> SERVERS = new ArrayList<>();
 
