@@ -13,6 +13,7 @@ import io.ostraka.core.error.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -270,6 +271,12 @@ class OversizedInputTest {
                         + "}}], cursor: {}}",
                 "{aggregate: 'c', pipeline: [{$set: {t: " + text + "}}, {$setWindowFields: {output: {"
                         + fields("{$max: '$t'}") + "}}}], cursor: {}}",
+                "{aggregate: 'c', pipeline: [{$set: {t: " + text
+                        + "}}, {$bucketAuto: {groupBy: '$a', buckets: 1, output: {" + fields("{$max: '$t'}")
+                        + "}}}], cursor: {}}",
+                "{aggregate: 'c', pipeline: [{$set: {t: " + text
+                        + "}}, {$lookup: {from: 'c', as: 'r', pipeline: [], let: {" + fields("'$t'")
+                        + "}}}], cursor: {}}",
                 "{find: 'c', filter: {b: " + text + ", a: {$in: " + numbers + "}}}",
                 "{find: 'c', filter: {$or: [" + ("{b: {$in: " + few + "}, a: {$in: " + few + "}},").repeat(3_000)
                         + "]}}",
@@ -294,6 +301,7 @@ class OversizedInputTest {
             };
             try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
                 for (Future<RawDocument> reply : threads.invokeAll(Collections.nCopies(8, send))) {
+                    assertThat(reply).as("request %d", requests.indexOf(json)).succeedsWithin(Duration.ZERO);
                     assertThat(code(reply.get()))
                             .as(
                                     "request %d: %s",

@@ -8,6 +8,7 @@ import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.bson.BsonArray;
@@ -46,6 +47,17 @@ public record Variables(Map<String, BsonValue> values) {
     /** Evaluates a command's {@code let}, if it has one. */
     public static Variables of(Optional<RawDocument> let, RunContext context) {
         return let.map(document -> of(document.toBson(), context)).orElse(NONE);
+    }
+
+    /** Evaluates a stage's {@code let} for one document, and charges the values together. */
+    public static Map<String, BsonValue> evaluate(Map<String, Expression> let, Scope scope) {
+        Map<String, BsonValue> values = new LinkedHashMap<>();
+        ValueSize size = new ValueSize("let");
+        let.forEach((name, expression) -> {
+            values.put(name, Evaluator.evaluate(expression, scope));
+            QueryMemory.current().holdExpansion(size.add(values.get(name)).heapBytes());
+        });
+        return values;
     }
 
     /** Refuses what a user may not call a variable. */

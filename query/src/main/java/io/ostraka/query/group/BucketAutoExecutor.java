@@ -138,6 +138,7 @@ public final class BucketAutoExecutor implements BlockingStage {
         private final OperatorMemory memory = new OperatorMemory("$bucketAuto", context);
         private final BsonValue first;
         private final List<Accumulator> accumulators = new ArrayList<>();
+        private long heldBytes;
         private BsonValue last;
         private long count;
 
@@ -171,8 +172,12 @@ public final class BucketAutoExecutor implements BlockingStage {
             for (int i = 0; i < accumulators.size(); i++) {
                 AccumulatedFields.add(stage.output().get(i), accumulators.get(i), item.document, scope);
                 bytes += accumulators.get(i).peakBytes();
+                if (bytes > heldBytes) {
+                    memory.holdIfLarge(bytes);
+                }
             }
             memory.hold(bytes);
+            heldBytes = bytes;
         }
 
         RawDocument shown(BsonValue min, BsonValue max) {

@@ -6,6 +6,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.accumulator.Accumulator;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Scope;
+import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.SpillSpace;
 import io.ostraka.query.stage.Stage;
@@ -58,13 +59,16 @@ final class GroupPartitions implements AutoCloseable {
     /** Adds the values that a document gives to its group's accumulators. */
     void addValues(BsonValue id, Scope scope) {
         RawBuilder row = new RawBuilder(64).put(KEY, id);
-        for (Stage.Accumulated field : group.fields()) {
-            BsonValue value = Evaluator.evaluate(field.input(), scope);
-            if (!Values.isMissing(value)) {
-                row.put(field.name(), value);
+        try (OperatorMemory memory = new OperatorMemory("$group", context)) {
+            for (Stage.Accumulated field : group.fields()) {
+                BsonValue value = Evaluator.evaluate(field.input(), scope);
+                if (!Values.isMissing(value)) {
+                    row.put(field.name(), value);
+                    memory.holdIfLarge((long) OperatorMemory.ENCODING_COPIES * row.size());
+                }
             }
+            write(id, row.build());
         }
-        write(id, row.build());
     }
 
     /** Adds a row that an earlier partitioning wrote. */

@@ -10,6 +10,7 @@ import io.ostraka.query.accumulator.DocumentPush;
 import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.Metadata;
+import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.Values;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupState {
     private static final Expression ROOT = new Expression.Variable("ROOT", Optional.empty());
 
+    private static final int FEW_ACCUMULATORS = 4;
     private static final Set<String> PICKING = Set.of("$first", "$last");
 
     final BsonValue id;
@@ -79,12 +81,29 @@ final class GroupState {
     }
 
     void add(RawDocument document, Scope scope) {
-        for (int i = 0; i < accumulators.length; i++) {
-            if (accumulators[i] instanceof DocumentPush push) {
-                push.add(Metadata.without(document));
-            } else {
-                AccumulatedFields.add(fields.get(i), accumulators[i], document, scope);
+        if (accumulators.length <= FEW_ACCUMULATORS) {
+            for (int i = 0; i < accumulators.length; i++) {
+                add(i, document, scope);
             }
+            return;
+        }
+        // The caller accounts for the group only after each accumulator has taken its copy of the input.
+        try (OperatorMemory memory = new OperatorMemory("$group", scope.context())) {
+            long added = 0;
+            for (int i = 0; i < accumulators.length; i++) {
+                added -= accumulators[i].heapBytes();
+                add(i, document, scope);
+                added += accumulators[i].heapBytes();
+                memory.holdIfLarge(OperatorMemory.ENCODING_COPIES * added);
+            }
+        }
+    }
+
+    private void add(int field, RawDocument document, Scope scope) {
+        if (accumulators[field] instanceof DocumentPush push) {
+            push.add(Metadata.without(document));
+        } else {
+            AccumulatedFields.add(fields.get(field), accumulators[field], document, scope);
         }
     }
 

@@ -4,8 +4,8 @@ import static io.ostraka.core.error.ErrorCode.LOOKUP_TOO_BIG;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Scope;
+import io.ostraka.query.expression.Variables;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
@@ -14,7 +14,6 @@ import io.ostraka.query.stage.SpillableList;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.ValueSize;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -93,8 +92,7 @@ public final class LookupStream implements DocumentStream {
             return DocumentStream.of(found.get());
         }
         Scope scope = new Scope(document, context);
-        Map<String, BsonValue> let = new HashMap<>();
-        stage.let().forEach((name, value) -> let.put(name, Evaluator.evaluate(value, scope)));
+        Map<String, BsonValue> let = Variables.evaluate(stage.let(), scope);
         List<RawDocument> pipeline = new ArrayList<>(stage.pipeline());
         boolean brings =
                 !pipeline.isEmpty() && "$documents".equals(pipeline.getFirst().firstName());

@@ -11,8 +11,8 @@ import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.KeyStringBuilder;
 import io.ostraka.core.path.FieldPath;
-import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Scope;
+import io.ostraka.query.expression.Variables;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.Values;
@@ -132,7 +132,7 @@ public final class MergeStatements {
                     .openDocument("c")
                     .put("new", merge.matched() == Stage.Merge.Matched.PIPELINE ? document : inUpdateOrder(document));
             Scope scope = new Scope(document, context);
-            merge.let().forEach((name, value) -> statement.put(name, Evaluator.evaluate(value, scope)));
+            Variables.evaluate(merge.let(), scope).forEach(statement::put);
             statement.close();
             if (upsert) {
                 statement.put("upsertSupplied", true);

@@ -8,6 +8,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Evaluator;
+import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.Scope;
 import io.ostraka.query.filter.ArrayPosition;
 import io.ostraka.query.filter.DocumentTest;
@@ -17,6 +18,7 @@ import io.ostraka.query.projection.Projection.Branch;
 import io.ostraka.query.projection.Projection.Mode;
 import io.ostraka.query.projection.Projection.Node;
 import io.ostraka.query.run.Metadata;
+import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -115,8 +117,10 @@ public final class Projector {
             return keep(document);
         }
         Run run = new Run(document, new RawBuilder(document.size()));
-        run.fields(positional == null ? document : narrowed(document, 0, document), projection.root(), true);
-        return run.out.build();
+        try (run.memory) {
+            run.fields(positional == null ? document : narrowed(document, 0, document), projection.root(), true);
+            return run.out.build();
+        }
     }
 
     /** Reduces the first array on the positional path to the element that the query matched. */
@@ -156,6 +160,7 @@ public final class Projector {
 
         private final Scope scope;
         private final RawBuilder out;
+        private final OperatorMemory memory = new OperatorMemory("A projection", context);
         /** Whether the current value is below an array directly within another, where {@code $slice} does not reach. */
         private boolean inNestedArray;
 
@@ -163,6 +168,11 @@ public final class Projector {
 
             this.scope = new Scope(root, context);
             this.out = out;
+        }
+
+        private void compute(String name, Expression expression) {
+            Evaluator.appendTo(out, name, expression, scope);
+            memory.holdIfLarge(out.size());
         }
 
         private boolean keepsOthers() {
@@ -218,7 +228,7 @@ public final class Projector {
             switch (node) {
                 case Projection.Keep _, Projection.Positional _ -> out.element(element);
                 case Projection.Drop _ -> {}
-                case Projection.Computed(var expression) -> Evaluator.appendTo(out, name, expression, scope);
+                case Projection.Computed(var expression) -> compute(name, expression);
                 case Projection.Slice slice -> slice(name, element, slice);
                 case Projection.FirstMatch _ -> firstMatch(name, element, matchers.get(node));
 
@@ -228,7 +238,7 @@ public final class Projector {
 
         private void putMissing(String name, Node node) {
             switch (node) {
-                case Projection.Computed(var expression) -> Evaluator.appendTo(out, name, expression, scope);
+                case Projection.Computed(var expression) -> compute(name, expression);
                 case Branch below -> {
                     if (computes(below)) {
                         out.openDocument(name);

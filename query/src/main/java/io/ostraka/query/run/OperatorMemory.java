@@ -83,6 +83,13 @@ public final class OperatorMemory implements AutoCloseable {
         }
     }
 
+    /** Like {@link #hold}, for a value that is being built from many parts. A small one is not charged. */
+    public void holdIfLarge(long bytes) {
+        if (bytes >= STEP_BYTES) {
+            hold(bytes);
+        }
+    }
+
     /** Reserves memory for data that can move to disk. Returns true if the caller must spill it instead. */
     public boolean mustSpill(long bytes) {
         if (bytes >= reserved && bytes < reserved + STEP_BYTES && tryHoldRemainder(bytes)) {

@@ -80,12 +80,15 @@ public final class WindowExecutor implements BlockingStage {
             @Override
             public RawDocument next() {
                 RawDocument document = partition.get(at);
-                for (int i = 0; i < found.size(); i++) {
-                    context.interruption().check();
-                    BsonValue value = found.get(i).get(at);
-                    if (!Values.isMissing(value)) {
-                        document = FieldSetter.addField(
-                                document, stage.outputs().get(i).path(), value, context);
+                try (OperatorMemory memory = new OperatorMemory(NAME, context)) {
+                    for (int i = 0; i < found.size(); i++) {
+                        context.interruption().check();
+                        BsonValue value = found.get(i).get(at);
+                        if (!Values.isMissing(value)) {
+                            document = FieldSetter.addField(
+                                    document, stage.outputs().get(i).path(), value, context);
+                            memory.holdIfLarge((long) OperatorMemory.ENCODING_COPIES * document.size());
+                        }
                     }
                 }
                 at++;
