@@ -96,7 +96,8 @@ public record Stamp(int format, String program, UUID clusterId, UUID memberId, S
             return Integer.parseInt(text);
         } catch (NumberFormatException e) {
             throw new FolderRefused(
-                    "The metadata file of directory " + folder + " has no format version; restore it from a backup.",
+                    "The metadata file of directory " + folder + ", " + FILE
+                            + ", has no format version; restore it from a backup.",
                     e);
         }
     }

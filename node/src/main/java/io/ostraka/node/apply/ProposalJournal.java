@@ -88,6 +88,9 @@ public final class ProposalJournal {
     /** Announces the entries of the next {@link #commit}. */
     void begin(List<LogEntry> batch) {
         if (writer == null && enabled && engine.journal() == Engine.Journal.SYNCED) {
+            // RocksDB discards its own log before startup can check it, so this journal must not depend on that log.
+            engine.flush();
+            engine.files().recordManifest();
             writer = new JournalWriter(engine, this::flushedIndex);
         }
         if (writer == null) {

@@ -17,7 +17,7 @@ public final class RaftFailure extends RuntimeException {
     /** A member's part of a set cannot be opened. The library's first cause says why, but not of which file. */
     static RaftFailure opening(String set, Path folder, Throwable failed) {
         Throwable root = failed;
-        while (root.getCause() != null) {
+        while (root.getCause() != null && !(root instanceof RaftFailure)) {
             root = root.getCause();
         }
         String why = root.getMessage() == null ? root.toString() : root.getMessage();

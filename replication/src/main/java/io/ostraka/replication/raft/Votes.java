@@ -81,7 +81,8 @@ final class Votes {
      */
     void check(Path groupFolder) {
         Path meta = groupFolder.resolve("current").resolve("raft-meta");
-        if (!last.incarnation().equals(incarnation) || last.term() == 0) {
+        boolean voted = last.incarnation().equals(incarnation) && last.term() != 0;
+        if (!voted && !Files.exists(meta)) {
             return; // this group has not voted yet
         }
         Properties kept = new Properties();
@@ -98,7 +99,7 @@ final class Votes {
         }
         // A later term than the last vote's is known from others; to take one for later than it is does no harm.
         boolean other = term == last.term() && !last.candidate().equals(kept.getProperty("votedFor"));
-        if (term < last.term() || other) {
+        if (voted && (term < last.term() || other)) {
             throw damaged(meta, null);
         }
     }
