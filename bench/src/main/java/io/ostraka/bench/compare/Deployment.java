@@ -95,6 +95,9 @@ record Deployment(ProcessCluster processes, MongoClient client, boolean sharded)
 
     /** Selects MongoDB's query engine. */
     void useClassicEngine(boolean classic) {
+        if (!processes.runsMongodb()) {
+            return;
+        }
         processes
                 .shardMembers()
                 .forEach(member -> ProcessCluster.admin(

@@ -159,6 +159,10 @@ public final class ProcessCluster implements AutoCloseable {
         return installation.isEmpty();
     }
 
+    public boolean runsMongodb() {
+        return installation.filter(Files::isDirectory).isPresent();
+    }
+
     public Path directory() {
         return directory;
     }
