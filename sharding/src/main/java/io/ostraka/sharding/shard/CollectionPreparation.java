@@ -96,12 +96,16 @@ public final class CollectionPreparation {
      * Makes the collection and its index where they are missing, and blocks its writers. A collection that is dropped
      * meanwhile is one that is missing.
      *
-     * @param unsplittable whether it stays one chunk: a capped collection may be tracked then, but never sharded
+     * @param unsplittable whether it is only tracked, as one chunk; it must then exist, and may be capped
      * @return {@code {uuid, options, indexes, empty}}
      */
     BsonDocument prepare(SupportingIndex index, boolean unsplittable, Operation operation) {
         long request = begin(index.namespace());
         for (int begun = 1; ; begun++) {
+            if (unsplittable && views.catalog().find(index.namespace()).isEmpty()) {
+                throw NAMESPACE_NOT_FOUND.because(
+                        "'%s' was dropped or renamed during the operation", index.namespace());
+            }
             try {
                 return once(index, unsplittable, request, operation);
             } catch (CommandException gone) {
@@ -153,7 +157,9 @@ public final class CollectionPreparation {
             }
         });
         List<IndexDefinition> missing = index.missing(existing, existing.isEmpty() || isEmpty(namespace));
-        boolean ignored = collectionWriter.create(namespace, definition(existing, missing), operation);
+        if (!unsplittable) {
+            var _ = collectionWriter.create(namespace, definition(existing, missing), operation);
+        }
         if (existing.isPresent() && !missing.isEmpty()) {
             indexWriter.create(namespace, missing, operation);
         }

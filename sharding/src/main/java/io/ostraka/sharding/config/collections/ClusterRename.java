@@ -22,6 +22,7 @@ import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
@@ -50,10 +51,16 @@ final class ClusterRename {
             return new BsonDocument("renamed", BsonBoolean.FALSE);
         }
         check(request, tracked, operation);
-        return tracked
-                ? rename(request, expected, operation)
-                : services.driver()
-                        .runSequence(request.toBson(), () -> trackAndRename(request, expected), operation.deadline());
+        if (tracked) {
+            return rename(request, expected, operation);
+        }
+        UUID source = expected.or(() -> CollectionLookup.uuidOnPrimary(services, request.from(), operation))
+                .orElseThrow(() -> missing(request.from()));
+        return services.driver()
+                .runSequence(
+                        request.toBson().append("source", new BsonBinary(source)),
+                        () -> trackAndRename(request, source),
+                        operation.deadline());
     }
 
     private void check(ClusterRenameRequest request, boolean tracked, Operation operation) {
@@ -88,13 +95,17 @@ final class ClusterRename {
     }
 
     /** Tracks the source for the duration of the rename, so that one catalog write replaces the target. */
-    private BsonDocument trackAndRename(ClusterRenameRequest request, Optional<UUID> expected) {
+    private BsonDocument trackAndRename(ClusterRenameRequest request, UUID expected) {
         ShardId primary = primary(request.from());
         MoveCollectionCommands.track(services, request.from(), primary, background);
         UUID uuid = source(request).uuid();
         Namespace name = request.from();
         try {
-            BsonDocument reply = rename(request, expected, background);
+            // A shard of an earlier release creates an empty collection if the source has just disappeared.
+            if (!uuid.equals(expected)) {
+                throw missing(request.from());
+            }
+            BsonDocument reply = rename(request, Optional.of(expected), background);
             name = request.to();
             return reply;
         } finally {

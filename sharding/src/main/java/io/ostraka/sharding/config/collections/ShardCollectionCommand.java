@@ -237,7 +237,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
     /** @throws CommandException 23 AlreadyInitialized if it is sharded in another way */
     private Optional<RawDocument> alreadyDone(Request request) {
         Optional<CollectionRow> existing = services.catalog().collection(request.namespace);
-        if (existing.isEmpty()) {
+        if (existing.isEmpty() || existing.get().isUnsplittable()) {
             return Optional.empty();
         }
         boolean same = existing.get().key().equals(request.key)

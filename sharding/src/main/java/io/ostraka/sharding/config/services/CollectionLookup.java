@@ -13,6 +13,7 @@ import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
+import org.bson.BsonValue;
 
 /**
  * Looks up sharded and unsharded collections.
@@ -42,6 +43,14 @@ public final class CollectionLookup {
                         new BsonDocument("name", new BsonString(namespace.collection())),
                         operation)
                 .isPresent();
+    }
+
+    /** Returns the UUID of an untracked collection; empty for a view or a missing one. */
+    public static Optional<UUID> uuidOnPrimary(ConfigServices services, Namespace namespace, Operation operation) {
+        BsonDocument filter = new BsonDocument("name", new BsonString(namespace.collection()));
+        return listOnPrimary(services, namespace.database(), filter, operation)
+                .map(found -> found.getDocument("info").get("uuid"))
+                .map(uuid -> uuid.asBinary().asUuid());
     }
 
     public static boolean isView(ConfigServices services, Namespace namespace, Operation operation) {
@@ -74,6 +83,12 @@ public final class CollectionLookup {
 
     private static Optional<Namespace> findOnPrimary(
             ConfigServices services, String database, BsonDocument filter, Operation operation) {
+        return listOnPrimary(services, database, filter, operation)
+                .map(found -> new Namespace(database, found.getString("name").getValue()));
+    }
+
+    private static Optional<BsonDocument> listOnPrimary(
+            ConfigServices services, String database, BsonDocument filter, Operation operation) {
         BsonDocument list = new BsonDocument("listCollections", new BsonInt32(1))
                 .append("filter", filter)
                 .append("$db", new BsonString(database));
@@ -82,7 +97,6 @@ public final class CollectionLookup {
                 .map(row -> services.shards().call(row.primary(), list, operation.deadline()))
                 .flatMap(reply -> reply.getDocument("cursor").getArray("firstBatch").stream()
                         .findFirst())
-                .map(found -> new Namespace(
-                        database, found.asDocument().getString("name").getValue()));
+                .map(BsonValue::asDocument);
     }
 }
