@@ -53,6 +53,11 @@ final class MovedTarget {
         indexes.indexes(target, operation).stream()
                 .filter(index -> !index.getDocument("key").equals(OF_ID))
                 .forEach(own::add);
+        if (create.containsKey("collation")) {
+            // listIndexes omits a simple collation, and createIndexes would use the collection's.
+            own.forEach(index ->
+                    index.asDocument().putIfAbsent("collation", new BsonDocument("locale", new BsonString("simple"))));
+        }
         RawDocument made = RawDocument.of(create);
         RawDocument unused = collections.create(
                 CreateRequest.parse(new Fields("create", fresh.database(), made, Map.of())),
