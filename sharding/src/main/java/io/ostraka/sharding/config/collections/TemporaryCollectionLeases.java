@@ -96,6 +96,12 @@ public final class TemporaryCollectionLeases implements AutoCloseable {
     }
 
     private void drop(Namespace namespace) {
+        if (services.catalog()
+                .collection(namespace)
+                .filter(row -> !row.isUnsplittable())
+                .isPresent()) {
+            return; // Only a user shards a collection.
+        }
         Operation operation = background.task("drop", Deadline.in(services.clock(), DROP_TIMEOUT_MILLIS));
         if (!new CollectionDdlCommands(services, background).drop(namespace, Optional.empty(), operation)) {
             BsonDocument drop = new BsonDocument("drop", new BsonString(namespace.collection()))
