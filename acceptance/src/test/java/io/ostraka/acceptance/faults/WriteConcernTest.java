@@ -109,6 +109,11 @@ class WriteConcernTest {
                     List.of("{create: 'c'", "{aggregate: 'c', pipeline: [{$out: 'out'}], cursor: {}"),
                     "{w: 3, wtimeout: 60000}",
                     0);
+            check(client, List.of("{dropDatabase: 1"), "{w: 3, wtimeout: 60000}", 0);
+            admin.run("{enableSharding: 'w', primaryShard: 'shard0'}");
+            admin.run("{shardCollection: 'w.c', key: {_id: 'hashed'}}");
+            check(client, List.of("{dropDatabase: 1"), "{w: 3, wtimeout: 50}", 64);
+            admin.run("{enableSharding: 'w', primaryShard: 'shard0'}");
             cluster.stopSecondary("shard0");
             // The last command, setFeatureCompatibilityVersion, needs all members.
             check(client, commands.subList(0, commands.size() - 1), "{w: 3, wtimeout: 50}", 64);

@@ -11,6 +11,7 @@ import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.DatabasePlacement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -33,8 +34,7 @@ public record ShardWriteConcern(ClusterServices services) implements WriteConcer
     /** These commands send the concern with each write, so they wait for no other shard. */
     private static final Set<String> FORWARDING = Set.of("bulkWrite", "delete", "findAndModify", "insert", "update");
 
-    private static final Set<String> ON_ALL_SHARDS =
-            Set.of("appendOplogNote", "dropDatabase", "setFeatureCompatibilityVersion");
+    private static final Set<String> ON_ALL_SHARDS = Set.of("appendOplogNote", "setFeatureCompatibilityVersion");
 
     @Override
     public Supplier<Optional<BsonDocument>> prepare(Command<?> command, RawDocument concern, Operation operation) {
@@ -55,6 +55,9 @@ public record ShardWriteConcern(ClusterServices services) implements WriteConcer
         if (ON_ALL_SHARDS.contains(command.name())) {
             return services.shards().all(operation);
         }
+        if (command.name().equals("dropDatabase")) {
+            return shardsOfDatabase(operation);
+        }
         if (operation.request().get(operation.request().firstName()) instanceof BsonString name
                 && command.name().equals("movePrimary")) {
             return services.cache().database(name.getValue(), operation).map(DatabasePlacement::primary).stream()
@@ -65,6 +68,19 @@ public record ShardWriteConcern(ClusterServices services) implements WriteConcer
                 .map(target -> services.cache().latest(TimeSeries.behind(target).orElse(target), operation))
                 .flatMap(routing -> routing.shards().stream())
                 .toList();
+    }
+
+    private List<ShardId> shardsOfDatabase(Operation operation) {
+        List<ShardId> shards = new ArrayList<>();
+        services.cache().contents(operation.database(), operation).ifPresent(contents -> {
+            shards.add(contents.database().primary());
+            for (String name : contents.tracked().keySet()) {
+                shards.addAll(services.cache()
+                        .latest(new Namespace(operation.database(), name), operation)
+                        .shards());
+            }
+        });
+        return shards;
     }
 
     /** Returns the collections that a command writes. A malformed request has none, and the command rejects it. */
