@@ -8,6 +8,7 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.NamespaceKind;
+import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -17,6 +18,7 @@ import io.ostraka.node.view.StoredFormat;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.Edit;
+import io.ostraka.node.write.UnsortedSeries;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.filter.Filter;
@@ -39,7 +41,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sorts the metadata fields of measurements that the first release stored unsorted, so that they form one series with later
- * ones. It runs on each new primary until a scan in data format 6 finds none.
+ * ones. It runs on each new primary until a scan in data format 6 finds none, and again when unsorted ones arrive
+ * from another shard.
  */
 @NullMarked
 public final class MetadataSorter {
@@ -66,20 +69,56 @@ public final class MetadataSorter {
     }
 
     public void run() {
-        if (series().isEmpty() || isDone()) {
-            return;
+        UnsortedSeries received = parts.terms().current().unsortedSeries();
+        if (!series().isEmpty() && !isDone()) {
+            sortStored(received);
         }
+        received.awaitFirst(operation);
+        if (isDone()) {
+            var _ = new AtomicWrite(parts)
+                    .run(
+                            List.of(Catalog.SET_CONFIG),
+                            List.of(),
+                            operation,
+                            write -> write.delete(Catalog.SET_CONFIG, DONE));
+        }
+        sortReceived(received);
+    }
+
+    /** Rescans whenever ownership changes, as it does when a migration or resharding commits. Runs until step-down. */
+    private void sortReceived(UnsortedSeries received) {
+        List<Optional<Ownership>> scanned = List.of();
+        while (true) {
+            long seen = parts.views().progress().catalogChanges();
+            List<CollectionEntry> pending =
+                    series().stream().filter(received::contains).toList();
+            List<Optional<Ownership>> owned =
+                    pending.stream().map(CollectionEntry::ownership).toList();
+            if (owned.equals(scanned) || sortAll(pending)) {
+                scanned = owned;
+            }
+            var _ = operation.waitFor(parts.views().progress().catalogChangeAfter(seen), RESCAN_DELAY.toNanos());
+        }
+    }
+
+    private void sortStored(UnsortedSeries received) {
+        // An earlier primary may have filled these resharding copies.
+        series().stream().filter(MetadataSorter::isCopy).forEach(received::add);
         boolean last = StoredFormat.read(parts.views()) >= FORMAT;
         // A migration or rename can make a scan miss measurements.
-        while (!sortAll()) {
+        while (!sortAll(series())) {
             operation.sleep(RESCAN_DELAY);
         }
-        if (last) {
+        if (last && received.isEmpty()) {
             var _ = new AtomicWrite(parts).run(List.of(Catalog.SET_CONFIG), List.of(), operation, write -> {
                 write.put(Catalog.SET_CONFIG, new BsonDocument("_id", DONE));
                 return true;
             });
         }
+    }
+
+    private static boolean isCopy(CollectionEntry series) {
+        return NamespaceKind.of(series.namespace()) == NamespaceKind.INTERNAL;
     }
 
     private boolean isDone() {
@@ -98,11 +137,11 @@ public final class MetadataSorter {
     }
 
     /** Returns whether all measurements were already sorted. */
-    private boolean sortAll() {
+    private boolean sortAll(List<CollectionEntry> all) {
         boolean clean = true;
-        for (CollectionEntry series : series()) {
+        for (CollectionEntry series : all) {
             try {
-                long found = NamespaceKind.of(series.namespace()) == NamespaceKind.INTERNAL ? 0 : sort(series.ident());
+                long found = isCopy(series) ? 0 : sort(series.ident());
                 if (found > 0) {
                     clean = false;
                     LogEvent.log(

@@ -253,6 +253,7 @@ public final class MigrationWriter {
         }
 
         private void put(RawDocument document) {
+            term.unsortedSeries().inspect(target, document);
             List<DocumentKeys> keys = parts.indexer().keys(target, document);
             KeyString id = keys.getFirst().keys().iterator().next();
             List<RecordId> equal = here.computeIfAbsent(id, this::find);

@@ -14,6 +14,7 @@ import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.Term;
+import io.ostraka.node.write.UnsortedSeries;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.storage.KeyLookup;
 import io.ostraka.storage.RecordStore;
@@ -95,7 +96,7 @@ public final class ReshardWriter {
         LockSet locks = term.locks().begin().collections(List.of(stream.target), List.of(stream.progress), operation);
         boolean proposed = false;
         try (View view = parts.views().open()) {
-            Batch batch = new Batch(view);
+            Batch batch = new Batch(view, term.unsortedSeries());
             try (KeyLookup _ = batch.equalIds) {
                 evaluation.accept(batch);
             }
@@ -151,11 +152,13 @@ public final class ReshardWriter {
         private final Map<RecordId, RawDocument> now = new HashMap<>();
         private final List<BsonValue> shared = new ArrayList<>();
         private final KeyLookup equalIds;
+        private final UnsortedSeries unsorted;
         private int inserted;
         private int updated;
         private int deleted;
 
-        Batch(View view) {
+        Batch(View view, UnsortedSeries unsorted) {
+            this.unsorted = unsorted;
             this.view = view;
             this.target = view.catalog().get(stream.target);
             equalIds = view.lookup(target.idIndex());
@@ -173,11 +176,13 @@ public final class ReshardWriter {
         }
 
         void insertCloned(RawDocument document) {
+            unsorted.inspect(target, document);
             changes.copy(target, next(view, target), document, parts.indexer().keys(target, document));
             inserted++;
         }
 
         private void put(RawDocument document) {
+            unsorted.inspect(target, document);
             List<DocumentKeys> keys = parts.indexer().keys(target, document);
             KeyString id = keys.getFirst().keys().iterator().next();
             List<RecordId> had = here.computeIfAbsent(id, _ -> find(id, document.get("_id")));

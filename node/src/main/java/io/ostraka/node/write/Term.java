@@ -24,6 +24,7 @@ public final class Term {
     private final WriteAttempts attempts;
     private final SessionCache sessions = new SessionCache();
     private final WaitingEdits waiting = new WaitingEdits();
+    private final UnsortedSeries unsortedSeries = new UnsortedSeries();
     private final AtomicLong lastMany = new AtomicLong();
 
     Term(Leadership leadership, Views views) {
@@ -72,6 +73,10 @@ public final class Term {
     /** The greatest ident of before: what is made in this leadership has a greater one. */
     public int firstIdent() {
         return firstIdent;
+    }
+
+    public UnsortedSeries unsortedSeries() {
+        return unsortedSeries;
     }
 
     /** A number no collection or index has ever had. */
