@@ -239,6 +239,62 @@ class InterruptedDdlTest {
     }
 
     @Test
+    void aRenameWhoseSourceIsDroppedKeepsItsShardedTarget() {
+        fill("target", 3, 1);
+        run("{shardCollection: '@.target', key: {_id: 1}}");
+        fill("c", 400, 500);
+        CompletableFuture<Integer> build = begin(BUILD + "}");
+        CompletableFuture<Integer> rename = begin(
+                "{renameCollection: '@.c', to: '@.target', dropTarget: true}",
+                () -> deployment.unfinished().contains("config.coordinators"));
+        run("{drop: 'c'}");
+        int code = rename.join();
+        assertThat(code).isIn(26, 0);
+        assertThat(build.join()).isIn(276, 26, 0);
+        assertThat(collection("target").countDocuments()).isEqualTo(code == 0 ? 400 : 3);
+        assertThat(indexes("c")).isEmpty();
+    }
+
+    @Test
+    void shardCollectionDoesNotMistakeANewlyTrackedCollectionForAShardedOne() {
+        fill("c", 1, 1);
+        CompletableFuture<Integer> move;
+        CompletableFuture<Integer> shard;
+        try (ClientSession _ = lock("c")) {
+            move = begin("{moveCollection: '@.c', toShard: 'shard0'}");
+            Document started = new Document("what", "shardCollection.start").append("ns", database + ".c");
+            shard = begin(
+                    "{shardCollection: '@.c', key: {_id: 1}}",
+                    () -> new Admin(cluster.client()).config("changelog").countDocuments(started) > 0);
+        }
+        assertThat(List.of(move.join(), shard.join())).containsOnly(0);
+        assertThat(new Admin(cluster.client()).row(database + ".c").getBoolean("unsplittable", false))
+                .isFalse();
+    }
+
+    @Test
+    void outKeepsTheSimpleCollationOfAMovedTargetsIndex() {
+        fill("source", 2, 1);
+        run("{create: 'c', collation: {locale: 'fr'}}");
+        run("{createIndexes: 'c', indexes: [{key: {k: 1}, name: 'k', collation: {locale: 'simple'}}]}");
+        run("{moveCollection: '@.c', toShard: 'shard0'}");
+        List<Document> before = collection("c").listIndexes().into(new ArrayList<>());
+        run("{aggregate: 'source', pipeline: [{$out: 'c'}], cursor: {}}");
+        assertThat(collection("c").listIndexes()).containsExactlyElementsOf(before);
+    }
+
+    @Test
+    void metadataThatIsNoLongerAShardKeyValueIsSorted() {
+        run("{shardCollection: '@.c', key: {m: 1}, timeseries: {timeField: 't', metaField: 'm'}}");
+        // An upsert stores its shard key value unsorted, as the first release did.
+        run("{update: 'c', updates: [{q: {m: {z: 1, a: 2}}, u: {$set: {t: {$date: 0}}}, upsert: true}]}");
+        Document sorted = Document.parse("{m: {a: 2, z: 1}}");
+        assertThat(collection("c").countDocuments(sorted)).isZero();
+        run("{unshardCollection: '@.c', toShard: 'shard1'}");
+        Awaiting.await(() -> collection("c").countDocuments(sorted) == 1);
+    }
+
+    @Test
     void aRejectedRenameKeepsItsShardedTarget() {
         fill("c", 3, 1);
         fill("plain", 5, 1);
@@ -280,12 +336,21 @@ class InterruptedDdlTest {
         Namespace temporary = OutCollection.beside(new Namespace(database, "c"), new UUID(1, 2));
         run("{create: '" + temporary.collection() + "'}");
         assertThat(cluster.unfinished()).contains(temporary.toString());
+        Namespace sharded = OutCollection.beside(temporary, new UUID(1, 3));
+        run("{shardCollection: '@." + sharded.collection() + "', key: {_id: 1}}");
+        fill(sharded.collection(), 3, 1);
         try (AsCluster router = new AsCluster()) {
-            router.run(
-                    cluster.first().address(),
-                    Document.parse(
-                            new LeaseTemporaryRequest(temporary, 1).toBson().toJson()));
+            // The second expiry shows that the first pass has ended.
+            for (List<Namespace> pass : List.of(List.of(sharded, temporary), List.of(temporary))) {
+                run("{create: '" + temporary.collection() + "'}");
+                pass.forEach(name -> router.run(
+                        cluster.first().address(),
+                        Document.parse(
+                                new LeaseTemporaryRequest(name, 1).toBson().toJson())));
+                Awaiting.await(() -> !cluster.unfinished().contains(temporary.toString()));
+            }
         }
-        nothingIsLeftUnfinished();
+        assertThat(collection(sharded.collection()).countDocuments()).isEqualTo(3);
+        collection(sharded.collection()).drop();
     }
 }

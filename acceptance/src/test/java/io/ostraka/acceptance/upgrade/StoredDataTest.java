@@ -77,11 +77,11 @@ class StoredDataTest {
     }
 
     /**
-     * Commits 47dd7d08, 6275765f and bc43070a, and the first with format 5, wrote the fixtures and were killed:
+     * Commits 47dd7d08, 6275765f and bc43070a, and builds with formats 5 and 6, wrote the fixtures and were killed:
      * {@code old.events} has an index on n and the IDs 0 to 39.
      */
     @ParameterizedTest
-    @ValueSource(ints = {2, 3, 4, 5})
+    @ValueSource(ints = {2, 3, 4, 5, 6})
     void laterFormatsOpenWholeAndTheirOplogContinues(int format) throws IOException {
         unzip("format" + format + "-members1.zip");
         ClusterSettings settings = ClusterSettings.DEFAULT.withShards(2).withFolder(directory);
@@ -106,6 +106,10 @@ class StoredDataTest {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(settings);
                 MongoClient client = MongoClients.create(cluster.connectionString())) {
             MongoCollection<Document> events = client.getDatabase("old").getCollection("events");
+            if (format >= 6) {
+                // This fixture also has a time series, and the record that its metadata is sorted.
+                assertOneSeries(client.getDatabase("old").getCollection("series"));
+            }
             List<Integer> all = IntStream.range(0, 120).boxed().toList();
             assertThat(events.find()
                             .sort(new Document("n", 1))
