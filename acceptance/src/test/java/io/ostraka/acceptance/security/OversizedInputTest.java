@@ -225,11 +225,13 @@ class OversizedInputTest {
     void storedDefinitionsAreLimited(String host) throws IOException {
         try (WireClient root = new WireClient(host, "root")) {
             String filter = "{a: '" + "x".repeat(2_000_000) + "'}";
-            List<Integer> codes = IntStream.range(0, 30)
+            List<Integer> codes = IntStream.range(0, 50)
                     .mapToObj(i ->
                             code(root.send(command("{create: 'v" + i + "', validator: " + filter + ", $db: 'large'}"))))
                     .toList();
-            assertThat(codes).startsWith(0).endsWith(EXCEEDED_MEMORY_LIMIT);
+            assertThat(codes.subList(0, 30)).containsOnly(0);
+            assertThat(codes).endsWith(EXCEEDED_MEMORY_LIMIT);
+            root.run("{collMod: 'v0', validationLevel: 'moderate', $db: 'large'}");
             assertThat(code(root.send(command("{collMod: 'c', validator: " + filter + "}"))))
                     .isEqualTo(EXCEEDED_MEMORY_LIMIT);
             assertThat(code(root.send(
@@ -240,6 +242,24 @@ class OversizedInputTest {
             root.run("{dropDatabase: 1, $db: 'large'}");
         }
         SERVERS.assertServing(host);
+    }
+
+    @ParameterizedTest
+    @MethodSource("hosts")
+    void aLargeStoredDocumentCanBeMergedAndJoined(String host) throws IOException {
+        try (WireClient root = new WireClient(host, "root")) {
+            String points =
+                    "{$limit: 1}, {$project: {b: 1, p: {$map: {input: {$range: [0, 100000]}, in: {x: '$$this', y: 1, z: 1}}}}}";
+            root.run("{aggregate: 'c', pipeline: [" + points + ", {$merge: 'points'}], cursor: {}}");
+            String join =
+                    "{$lookup: {from: 'c', let: {r: '$$ROOT'}, pipeline: [{$match: {$expr: {$eq: ['$b', '$$r.b']}}}], as: 'j'}}";
+            assertThat(root.run("{aggregate: 'points', pipeline: [" + join
+                                    + ", {$project: {_id: 0, p: {$size: '$p'}, j: {$size: '$j'}}}], cursor: {}}")
+                            .getDocument("cursor")
+                            .getArray("firstBatch"))
+                    .containsExactly(BsonDocument.parse("{p: 100000, j: 1}"));
+            root.run("{drop: 'points'}");
+        }
     }
 
     @ParameterizedTest

@@ -41,6 +41,8 @@ final class RequestSize {
                             element.isDocument() ? statement(command, element.document()) : ParsedSize.of(element));
                 }
                 total += largest;
+            } else if (field.nameEquals("let") && field.isDocument()) {
+                total += variables(field.document());
             } else {
                 total += command.equals("findAndModify") && field.nameEquals("update")
                         ? update(field)
@@ -66,9 +68,22 @@ final class RequestSize {
         for (RawCursor field = statement.cursor(); field.next(); ) {
             if (field.nameEquals("u") || field.nameEquals("updateMods")) {
                 total += update(field);
+            } else if (field.nameEquals("c") || field.nameEquals("constants")) {
+                total += ParsedSize.ofConstant(field);
             } else if (!field.isDocument() || !(field.nameEquals("document") || field.nameEquals("o"))) {
                 total += ParsedSize.of(field);
             }
+        }
+        return total;
+    }
+
+    /** A router sends the variables of a join as literals, which can be whole documents. */
+    private static long variables(RawDocument let) {
+        long total = 0;
+        for (RawCursor variable = let.cursor(); variable.next(); ) {
+            boolean literal = variable.isDocument()
+                    && "$literal".equals(variable.document().firstName());
+            total += literal ? ParsedSize.ofConstant(variable) : ParsedSize.of(variable);
         }
         return total;
     }

@@ -42,6 +42,16 @@ public final class ParsedSize {
         return name(field, QUERY_COPIES) + element(field, true, 1);
     }
 
+    /** Estimates the values of variables, which are decoded once. A query is charged for each use separately. */
+    public static long ofConstant(RawCursor field) {
+        return element(field, false, 1);
+    }
+
+    /** Returns the part of an estimate that outlives planning. */
+    public static long retained(long parsedBytes) {
+        return parsedBytes / 2;
+    }
+
     private static long container(RawDocument container, boolean array, int copies) {
         long total = copies * CONTAINER_BYTES;
         for (RawCursor element = container.cursor(); element.next(); ) {

@@ -111,7 +111,7 @@ public final class QueryMemory implements AutoCloseable {
 
     /** The part of the parsed request that outlives planning. */
     public long retainedRequestBytes() {
-        return parsedBytes / 2;
+        return ParsedSize.retained(parsedBytes);
     }
 
     /** The change in operators' memory during this request. It is negative if a {@code getMore} has released some. */

@@ -12,20 +12,33 @@ public final class DefinitionLimit {
     private static final long MAX_BYTES = MemoryBudget.HEAP.capacity() / 2;
 
     /** Ordinary options and indexes are always accepted. */
-    private static final long EXEMPT_BYTES = 64 << 10;
+    private static final long EXEMPT_BYTES = 32 << 10;
 
     private DefinitionLimit() {}
 
     /** Throws ExceededMemoryLimit if the catalog has no room for these collection options or this index. */
     public static void check(Catalog catalog, RawDocument definition) {
-        long total = ParsedSize.of(definition);
+        checkGrowth(catalog, heapBytes(definition));
+    }
+
+    /** Checks only the growth, so that a definition can be shortened in a catalog that is over the limit. */
+    public static void checkReplacement(Catalog catalog, RawDocument before, RawDocument after) {
+        checkGrowth(catalog, heapBytes(after) - heapBytes(before));
+    }
+
+    private static long heapBytes(RawDocument definition) {
+        return ParsedSize.retained(ParsedSize.of(definition));
+    }
+
+    private static void checkGrowth(Catalog catalog, long addedBytes) {
+        long total = addedBytes;
         if (total <= EXEMPT_BYTES) {
             return;
         }
         for (CollectionEntry entry : catalog.all()) {
-            total += ParsedSize.of(RawDocument.of(entry.options()));
+            total += heapBytes(RawDocument.of(entry.options()));
             for (IndexEntry index : entry.indexes()) {
-                total += ParsedSize.of(index.definition().toDocument());
+                total += heapBytes(index.definition().toDocument());
             }
         }
         if (total > MAX_BYTES) {

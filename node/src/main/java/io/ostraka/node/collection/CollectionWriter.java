@@ -384,7 +384,8 @@ public final class CollectionWriter {
                     existing.orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
             BsonDocument options = modification.options().apply(entry);
             if (!options.equals(entry.options())) {
-                DefinitionLimit.check(parts.views().catalog(), RawDocument.of(options));
+                DefinitionLimit.checkReplacement(
+                        parts.views().catalog(), RawDocument.of(entry.options()), RawDocument.of(options));
                 changes.catalog(new CatalogChange.SetOptions(entry.ident(), options));
             }
             modification.index().ifPresent(change -> {

@@ -36,7 +36,7 @@ public final class ChargedStream implements DocumentStream {
         return new ChargedStream(
                 stream,
                 OPEN_PLAN_BYTES
-                        + ParsedSize.of(stages) / 2
+                        + ParsedSize.retained(ParsedSize.of(stages))
                         + new ValueSize("let").add(let).heapBytes(),
                 context);
     }
