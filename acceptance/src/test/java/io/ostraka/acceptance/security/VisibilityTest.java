@@ -103,6 +103,46 @@ class VisibilityTest {
 
     @ParameterizedTest
     @MethodSource("servers")
+    void onlyViewsThatMayCompareStringsRejectAnotherCollation(Server server) {
+        run(server.root, "{create: 'inner', viewOn: 'rows', pipeline: []}");
+        String define = "{collMod: 'inner', viewOn: 'rows', pipeline: [STAGE]}";
+        String join = "{$unionWith: 'inner'}";
+        for (String stage : List.of(
+                "{$project: {n: {$add: ['$_id', 1]}, s: {$concat: ['$tenant', '!']}}}",
+                "{$match: {$or: [{tenant: {$regex: '^acm'}}, {pin: {$type: 'int'}}]}}",
+                "{$match: {$expr: {$gt: ['$_id', 1]}}}",
+                "{$replaceWith: {t: {$replaceAll: {input: '$tenant', find: 'a', replacement: ''}}}}",
+                "{$group: {_id: null, n: {$sum: '$_id'}}}")) {
+            run(server.root, define.replace("STAGE", stage));
+            assertThat(rows(server.root, aggregate("open", join, LOOSE)))
+                    .as(stage)
+                    .hasSizeGreaterThan(1)
+                    .containsExactlyInAnyOrderElementsOf(rows(server.root, aggregate("open", join, "")));
+        }
+        for (String stage : List.of(
+                "{$set: {pin: {$cond: [{$eq: ['$tenant', 'acme']}, '$pin', null]}}}",
+                "{$match: {$expr: {$eq: [{$cmp: ['$tenant', 'acme']}, 0]}}}",
+                "{$match: {tenant: {$type: 'string', $in: ['acme']}}}",
+                "{$match: {tenant: {$eq: {$type: 'acme'}}}}",
+                "{$group: {_id: '$tenant'}}",
+                "{$group: {_id: null, t: {$max: '$tenant'}}}")) {
+            run(server.root, define.replace("STAGE", stage));
+            assertThat(code(server.root, aggregate("open", join, LOOSE)))
+                    .as(stage)
+                    .isEqualTo(167);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void theBucketsOfATimeSeriesCannotBeWatched(Server server) {
+        run(server.root, "{create: 'series', timeseries: {timeField: 't'}}");
+        assertThat(code(server.root, aggregate("system.buckets.series", "{$changeStream: {}}", "")))
+                .isEqualTo(166);
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
     void metadataDoesNotRevealARemovedField(Server server) {
         String sortKey = "{$set: {k: {$objectToArray: '$$ROOT'}}}, {$sort: {_id: 1}}, {$set: {s: {$meta: 'sortKey'}}}";
         assertThat(List.of(

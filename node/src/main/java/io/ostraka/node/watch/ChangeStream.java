@@ -12,6 +12,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.OplogReader;
@@ -67,9 +68,11 @@ public final class ChangeStream implements OpenCursor {
     public static ChangeStream open(
             Views views, ChangeStreamRequest request, Function<RawDocument, List<RawDocument>> rest) {
         try (View view = views.open()) {
-            request.collection()
-                    .flatMap(name -> view.find(new Namespace(request.database().orElseThrow(), name)))
-                    .ifPresent(CollectionEntry::checkIsCollection);
+            request.collection().ifPresent(name -> {
+                Namespace namespace = new Namespace(request.database().orElseThrow(), name);
+                view.find(namespace).ifPresent(CollectionEntry::checkIsCollection);
+                Buckets.reject(view.catalog(), namespace);
+            });
             ResumeToken start = request.start().orElseGet(() -> ResumeToken.highWater(view.time()));
             boolean foreign = start.kind() != ResumeToken.Kind.HIGH_WATER
                     && !start.shard().equals(request.shard().orElse(""));

@@ -1,6 +1,5 @@
 package io.ostraka.query.pipeline;
 
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.ParsedSize;
@@ -15,8 +14,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
-import org.bson.BsonType;
 import org.jspecify.annotations.NullMarked;
 
 /** Joins a view's stages to those of its reader, so that the reader cannot widen the view or see what it removes. */
@@ -64,37 +61,9 @@ public final class ViewBoundary {
     public static void checkCollation(Namespace view, List<RawDocument> stages, Collation own, Collation reader) {
         if (!own.equals(reader)
                 && TimeSeries.behind(view).isEmpty()
-                && stages.stream().anyMatch(ViewBoundary::mayCompareStrings)) {
+                && stages.stream().map(RawDocument::toBson).anyMatch(CollationUse::inStage)) {
             throw ErrorCode.OPTION_NOT_SUPPORTED_ON_VIEW.because(
                     "Cannot override a view's default collation: %s has %s", view, own);
         }
-    }
-
-    private static boolean mayCompareStrings(RawDocument stage) {
-        RawCursor argument = stage.cursor();
-        return argument.next()
-                && switch (argument.name()) {
-                    case "$count", "$limit", "$sample", "$skip", "$unset", "$unwind" -> false;
-                    case "$addFields", "$project", "$set" ->
-                        contains(argument, field -> field.name().startsWith("$"));
-                    case "$match" ->
-                        contains(
-                                argument,
-                                field -> field.type() == BsonType.STRING
-                                        || field.type() == BsonType.SYMBOL
-                                        || field.nameEquals("$expr"));
-                    default -> true;
-                };
-    }
-
-    private static boolean contains(RawCursor value, Predicate<RawCursor> condition) {
-        if (value.isDocument() || value.isArray()) {
-            for (RawCursor field = value.document().cursor(); field.next(); ) {
-                if (condition.test(field) || contains(field, condition)) {
-                    return true;
-                }
-            }
-        }
-        return false;
     }
 }
