@@ -16,11 +16,12 @@ import org.rocksdb.SstFileMetaData;
  */
 @NullMarked
 @SuppressWarnings("ArrayRecordComponent")
-public record CompactionStep(byte[] end, long outputBytes) {
+record CompactionStep(byte[] end, long outputBytes) {
     private static final int FILES = 4;
 
-    /** {@code deletedBytes} is the range's size if all of it is deleted, and otherwise 0. */
-    static CompactionStep plan(ColumnFamilyMetaData family, byte[] from, byte[] to, long deletedBytes) {
+    /** At least {@code deletedBytes} of the range are deleted or overwritten. */
+    static CompactionStep plan(
+            ColumnFamilyMetaData family, byte[] from, byte[] to, long deletedBytes, boolean allDeleted) {
         List<LevelMetaData> levels = family.levels().stream()
                 .filter(level -> !level.files().isEmpty())
                 .toList();
@@ -51,7 +52,7 @@ public record CompactionStep(byte[] end, long outputBytes) {
             output = Math.max(
                     output,
                     inputs.stream()
-                            .filter(file -> deletedBytes == 0 || !isWithin(file, from, to))
+                            .filter(file -> !allDeleted || !isWithin(file, from, to))
                             .mapToLong(SstFileMetaData::size)
                             .sum());
         }

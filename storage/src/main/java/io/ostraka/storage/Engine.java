@@ -334,7 +334,7 @@ public final class Engine implements AutoCloseable {
     }
 
     /** Writes a range of keys anew without what was deleted. Ends early where this is closed meanwhile. */
-    public void compact(Family family, byte[] from, byte[] to) {
+    void compact(Family family, byte[] from, byte[] to) {
         files.checkNotFrozen("compact");
         use.readLock().lock();
         try (CompactRangeOptions options = new CompactRangeOptions()
@@ -391,17 +391,26 @@ public final class Engine implements AutoCloseable {
         return views.stream().mapToInt(ReadView::releaseIdleIterators).sum();
     }
 
-    /** Adapts index compaction to the recent workload. Called about once a second. */
+    CompactionGuard compactionGuard() {
+        return opened.compactionGuard();
+    }
+
+    /** Adapts compaction to the recent workload and the free disk space. Called about once a second. */
     public void tuneCompaction() {
+        tuneCompaction(files.freeBytes());
+    }
+
+    void tuneCompaction(long freeBytes) {
         if (!use.readLock().tryLock()) {
             return;
         }
         try {
             if (!closed && failure == null) {
+                opened.compactionGuard().check(opened, freeBytes - files.flushBytes());
                 opened.indexCompaction().check(opened);
             }
         } catch (RocksDBException e) {
-            LOG.debug("Cannot adapt index compaction", e);
+            LOG.debug("Cannot adapt compaction", e);
         } finally {
             use.readLock().unlock();
         }

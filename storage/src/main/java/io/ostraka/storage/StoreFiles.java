@@ -9,7 +9,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.NullMarked;
-import org.rocksdb.ColumnFamilyHandle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,10 +16,14 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class StoreFiles {
     private static final Logger LOG = LoggerFactory.getLogger(StoreFiles.class);
-    private static final long MIN_FREE_BYTES = 16 << 20;
+    static final long MIN_FREE_BYTES = 16 << 20;
+
+    /** Left free for the journal and the manifest while a range is compacted. */
+    private static final long MARGIN_BYTES = 4 << 20;
 
     private final Engine engine;
     private final AtomicLong writtenSinceFlush = new AtomicLong();
+    private final AtomicLong compactingBytes = new AtomicLong();
     private final AtomicBoolean hadRoom = new AtomicBoolean(true);
     private final ReentrantLock freezing = new ReentrantLock();
     private final Object recording = new Object();
@@ -128,11 +131,16 @@ public final class StoreFiles {
         writtenSinceFlush.addAndGet(bytes);
     }
 
-    /** Whether the disk can take another batch and a flush. Takes no lock. */
-    public boolean hasRoom() {
+    long freeBytes() {
         // The store's own directory is missing for a moment while a checkpoint replaces it.
-        boolean room = directory().resolveSibling(".").toFile().getUsableSpace()
-                >= Math.min(writtenSinceFlush.get(), engine.limits().writeBufferBytes()) + MIN_FREE_BYTES;
+        return directory().resolveSibling(".").toFile().getUsableSpace();
+    }
+
+    /** Whether the disk can take another batch and a flush, besides the output of compactions. Takes no lock. */
+    public boolean hasRoom() {
+        long spare =
+                freeBytes() - Math.min(writtenSinceFlush.get(), engine.limits().writeBufferBytes()) - MIN_FREE_BYTES;
+        boolean room = spare >= 0;
         if (hadRoom.getAndSet(room) && !room) {
             LogEvent.log(
                     LOG.atError(),
@@ -140,28 +148,63 @@ public final class StoreFiles {
                     "The disk of {directory} is full. As a secondary, this member pauses replication until space is freed",
                     directory());
         }
-        return room;
+        return spare >= Math.max(compactingBytes.get(), engine.compactionGuard().reservedBytes());
     }
 
     /** Returns the disk space that concurrent compactions can take before they delete their inputs. */
     public long compactionBytes() {
-        return engine.withStore("measure the table files", store -> {
-            long largest = 0;
-            for (ColumnFamilyHandle family : store.handles().values()) {
-                largest = Math.max(largest, store.database().getLongProperty(family, "rocksdb.live-sst-files-size"));
-            }
-            return Math.min(largest, engine.limits().backgroundJobs() * StoreHandles.MAX_COMPACTION_BYTES);
-        });
+        return Math.min(
+                engine.withStore("measure the table files", StoreHandles::largestFamilyBytes),
+                engine.limits().backgroundJobs() * StoreHandles.MAX_COMPACTION_BYTES);
     }
 
-    /** Plans the next step of compacting a range. If {@code deleted}, none of its keys is live. */
-    public CompactionStep nextStep(Family family, byte[] from, byte[] to, boolean deleted) {
-        return engine.withStore(
+    /** Returns the size of a range from its first live key on, which is 0 only if all of it is deleted. */
+    public long remainingBytes(Family family, byte[] from, byte[] to) {
+        try (ReadView view = engine.read();
+                Rows rows = view.rows(family, from, to)) {
+            return rows.first() ? Math.max(1, engine.estimatedBytes(family, rows.key(), to)) : 0;
+        }
+    }
+
+    /** Throws OutOfDiskSpace unless a flush and the running compactions fit on the disk. */
+    public void checkRoomToCompact() {
+        checkRoomToCompact(freeBytes());
+    }
+
+    private void checkRoomToCompact(long freeBytes) {
+        long needed = compactingBytes.get() + flushBytes() + MARGIN_BYTES;
+        if (freeBytes < needed) {
+            throw ErrorCode.OUT_OF_DISK_SPACE.because(
+                    "Compaction needs %d bytes of free disk space, but only %d are available", needed, freeBytes);
+        }
+    }
+
+    /**
+     * Compacts the first few files of a range, and returns the key at which to continue. Throws OutOfDiskSpace if the
+     * output may not fit.
+     *
+     * @param liveBytes an upper bound on the size of the range without its deleted and overwritten data
+     */
+    public byte[] compactStep(Family family, byte[] from, byte[] to, long liveBytes) {
+        return compactStep(family, from, to, liveBytes, freeBytes());
+    }
+
+    byte[] compactStep(Family family, byte[] from, byte[] to, long liveBytes, long freeBytes) {
+        CompactionStep step = engine.withStore(
                 "list the table files",
                 store -> CompactionStep.plan(
                         store.database().getColumnFamilyMetaData(store.handle(family)),
                         from,
                         to,
-                        deleted ? engine.estimatedBytes(family, from, to) : 0));
+                        Math.max(0, engine.estimatedBytes(family, from, to) - liveBytes),
+                        liveBytes == 0));
+        compactingBytes.addAndGet(step.outputBytes());
+        try {
+            checkRoomToCompact(freeBytes);
+            engine.compact(family, from, step.end());
+            return step.end();
+        } finally {
+            compactingBytes.addAndGet(-step.outputBytes());
+        }
     }
 }

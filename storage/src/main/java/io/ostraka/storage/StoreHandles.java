@@ -37,6 +37,7 @@ record StoreHandles(
         RecordCache cache,
         Map<Family, EmptyRanges> emptyRanges,
         IndexCompaction indexCompaction,
+        CompactionGuard compactionGuard,
         DirectEncoder directEncoder) {
     /** Pinned because checkpoints are sent to members that may run an older RocksDB. */
     static final int TABLE_FORMAT = 6;
@@ -68,6 +69,14 @@ record StoreHandles(
         return Objects.requireNonNull(handles.get(family));
     }
 
+    long largestFamilyBytes() throws RocksDBException {
+        long largest = 0;
+        for (ColumnFamilyHandle family : handles.values()) {
+            largest = Math.max(largest, database.getLongProperty(family, "rocksdb.live-sst-files-size"));
+        }
+        return largest;
+    }
+
     void close() throws RocksDBException {
         allHandles.forEach(ColumnFamilyHandle::close);
         try {
@@ -92,6 +101,8 @@ record StoreHandles(
         try {
             Files.createDirectories(folder);
             StoreIntegrity.check(folder);
+            CompactionGuard guard = new CompactionGuard(folder, limits);
+            families.forEach(family -> family.getOptions().setDisableAutoCompactions(guard.isPaused()));
             RocksDB store = RocksDB.open(databaseOptions, folder.toString(), families, all);
             Map<Family, ColumnFamilyHandle> handles = new EnumMap<>(Family.class);
             for (Family family : Family.values()) {
@@ -114,6 +125,7 @@ record StoreHandles(
                     resources.newRecordCache(),
                     new EnumMap<>(Map.of(Family.RECORDS, new EmptyRanges(), Family.INDEX, new EmptyRanges())),
                     new IndexCompaction(),
+                    guard,
                     new DirectEncoder());
         } catch (RocksDBException | IOException e) {
             closeAll(options);

@@ -102,6 +102,28 @@ class DiskSpaceTest {
         assertThat(data.countDocuments()).isEqualTo(drop ? 0 : 10);
     }
 
+    @Test
+    void overwrittenDataLeavesAFullDisk() {
+        Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
+        data(node.client()).insertMany(documents(0, 20, 60_000));
+        // Lets the check at startup pass first.
+        node.admin().run(FULL);
+        Awaiting.await(
+                () -> node.process().member().parts().proposer().reserve().wasReached());
+        node.admin().run("{setParameter: 1, diskReserveMegabytes: 256}");
+        for (int round = 0; round < 5; round++) {
+            data(node.client()).updateMany(new Document(), Document.parse("{$inc: {version: 1}}"));
+            node.admin().run("{fsync: 1}");
+        }
+        node.admin().run(FULL);
+        Awaiting.await(() -> node.client()
+                        .getDatabase("d")
+                        .runCommand(new Document("collStats", "c"))
+                        .get("storageSize", Number.class)
+                        .longValue()
+                < 2_000_000);
+    }
+
     /** Counts a file that checkpoints share once. Empty if files changed meanwhile. */
     private static OptionalLong tableBytes(Node node) {
         try {

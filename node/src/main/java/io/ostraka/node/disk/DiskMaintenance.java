@@ -68,7 +68,7 @@ public final class DiskMaintenance implements AutoCloseable {
         this.reserve = reserve;
         this.freeBytes = freeBytes;
         this.clock = clock;
-        reclaimer = new SpaceReclaimer(engine, applier, views, freeBytes, clock);
+        reclaimer = new SpaceReclaimer(engine, applier, views, clock);
         scrubber = new Scrubber(engine.files(), applier, () -> set.raft().map(RaftGroup::files), clock);
         operation = Operation.ofProcess("disk maintenance", "admin", Deadline.never(clock));
         plannedNanos = clock.nanos();

@@ -1,14 +1,16 @@
 package io.ostraka.node.disk;
 
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.Applier;
+import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
-import io.ostraka.storage.CompactionStep;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.RecordStore;
@@ -24,7 +26,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -39,8 +40,8 @@ final class SpaceReclaimer {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceReclaimer.class);
     private static final long MIN_BYTES = 1 << 20;
 
-    /** Left free for the journal and the manifest while a step runs. */
-    private static final long MARGIN_BYTES = 4 << 20;
+    /** The most that a record's key, filter and index entries add to its document. */
+    private static final long RECORD_OVERHEAD_BYTES = 32;
 
     /** Live data is rewritten only to free at least this fraction of its size. */
     private static final double MIN_GAIN = 0.1;
@@ -60,12 +61,14 @@ final class SpaceReclaimer {
     private static final class Job {
         final Range range;
         final long createdNanos;
-        final BooleanSupplier released;
+        BooleanSupplier released;
         byte[] position;
+        long liveBytes;
         boolean flushed;
         boolean warned;
 
-        Job(Range range, long createdNanos, BooleanSupplier released) {
+        Job(Range range, long createdNanos, long liveBytes, BooleanSupplier released) {
+            this.liveBytes = liveBytes;
             this.range = range;
             this.createdNanos = createdNanos;
             this.released = released;
@@ -79,7 +82,6 @@ final class SpaceReclaimer {
     private final Engine engine;
     private final Applier applier;
     private final Views views;
-    private final LongSupplier freeBytes;
     private final Clock clock;
     private final Map<JobKey, Job> jobs = new LinkedHashMap<>();
     private final Map<Integer, Long> deletedBytes = new HashMap<>();
@@ -87,13 +89,15 @@ final class SpaceReclaimer {
     /** Dropped ranges that need no more work. Records that oplog entries refer to remain until those are truncated. */
     private final Set<Range> finished = new HashSet<>();
 
+    /** The size on disk at which each collection was last found to hold obsolete data, by ident. */
+    private final Map<Integer, Long> oversized = new HashMap<>();
+
     private boolean started;
 
-    SpaceReclaimer(Engine engine, Applier applier, Views views, LongSupplier freeBytes, Clock clock) {
+    SpaceReclaimer(Engine engine, Applier applier, Views views, Clock clock) {
         this.engine = engine;
         this.applier = applier;
         this.views = views;
-        this.freeBytes = freeBytes;
         this.clock = clock;
     }
 
@@ -118,16 +122,9 @@ final class SpaceReclaimer {
                     add(range);
                 }
             }
-            if (!started) {
+            if (!started || diskLow) {
                 started = true;
-                // The counts of the previous run are lost, so estimate them. Keys and filters take space too.
-                catalog.all()
-                        .forEach(entry -> deletedBytes.merge(
-                                entry.ident(),
-                                size(live(Family.RECORDS, entry.ident()))
-                                        - view.totals(entry).bytes()
-                                        - 32 * view.totals(entry).documents(),
-                                Math::max));
+                addOversized(view);
             }
             deletedBytes
                     .entrySet()
@@ -141,6 +138,40 @@ final class SpaceReclaimer {
         }
         if (diskLow && !jobs.isEmpty()) {
             views.history().discardPast();
+        }
+    }
+
+    /** Finds what the counts of deleted bytes miss: overwritten documents, and deletions before a restart. */
+    private void addOversized(View view) {
+        oversized.keySet().removeIf(ident -> view.catalog().byIdent(ident).isEmpty());
+        for (CollectionEntry entry : view.catalog().all()) {
+            long size = size(live(Family.RECORDS, entry.ident()));
+            long live = liveBytes(view, entry);
+            if (size - live < MIN_BYTES || size - live < MIN_GAIN * live) {
+                oversized.remove(entry.ident());
+            } else if (size != oversized.getOrDefault(entry.ident(), 0L) && addCollection(entry)) {
+                oversized.put(entry.ident(), size);
+            }
+        }
+    }
+
+    private static long liveBytes(View view, CollectionEntry entry) {
+        Totals totals = view.totals(entry);
+        return totals.bytes() + RECORD_OVERHEAD_BYTES * totals.documents();
+    }
+
+    /** Returns the most that compacting a range can keep, once older snapshots have closed. */
+    private long liveBytes(Range range) {
+        if (range.family() != Family.RECORDS) {
+            return range.deleted() ? 0 : Long.MAX_VALUE;
+        }
+        try (View view = views.open()) {
+            return view.catalog()
+                    .byIdent((int) range.from())
+                    .map(entry -> liveBytes(view, entry))
+                    // A drop keeps the records that oplog entries of data format 4 refer to.
+                    .orElseGet(() -> engine.files()
+                            .remainingBytes(range.family(), range.key(range.from()), range.key(range.to())));
         }
     }
 
@@ -185,7 +216,7 @@ final class SpaceReclaimer {
     private void add(Range range) {
         jobs.computeIfAbsent(
                 new JobKey(range.family(), range.from(), range.deleted()),
-                _ -> new Job(range, clock.nanos(), engine.olderSnapshotsClosed()));
+                _ -> new Job(range, clock.nanos(), liveBytes(range), engine.olderSnapshotsClosed()));
     }
 
     /** Compacts a few files, and returns false if no job can run now. Jobs take turns. */
@@ -217,34 +248,29 @@ final class SpaceReclaimer {
             job.position = end;
             return true;
         }
-        if (!job.flushed) {
-            if (!hasRoom(job, 0)) {
-                return false;
+        long live = liveBytes(range);
+        try {
+            if (!job.flushed) {
+                engine.files().checkRoomToCompact();
+                engine.flush();
+                engine.files().unlessFrozen(applier::trimJournal);
+                jobs.values().forEach(each -> each.flushed = true);
             }
-            engine.flush();
-            engine.files().unlessFrozen(applier::trimJournal);
-            jobs.values().forEach(each -> each.flushed = true);
-        }
-        CompactionStep step = engine.files().nextStep(range.family(), job.position, end, range.deleted());
-        if (!hasRoom(job, step.outputBytes())) {
+            job.position = engine.files().compactStep(range.family(), job.position, end, Math.max(live, job.liveBytes));
+            return true;
+        } catch (CommandException e) {
+            if (e.code() != ErrorCode.OUT_OF_DISK_SPACE) {
+                throw e;
+            }
+            if (live < job.liveBytes) {
+                // Later deletions can make the output fit, once their snapshots have closed too.
+                job.liveBytes = live;
+                job.released = engine.olderSnapshotsClosed();
+            } else if (!job.warned) {
+                job.warned = true;
+                LogEvent.log(LOG.atWarn(), 20_000_905, "Deleted data stays on disk: {reason}", e.getMessage());
+            }
             return false;
         }
-        engine.compact(range.family(), job.position, step.end());
-        job.position = step.end();
-        return true;
-    }
-
-    private boolean hasRoom(Job job, long outputBytes) {
-        long needed = outputBytes + engine.files().flushBytes() + MARGIN_BYTES;
-        boolean fits = freeBytes.getAsLong() >= needed;
-        if (!fits && !job.warned) {
-            job.warned = true;
-            LogEvent.log(
-                    LOG.atWarn(),
-                    20_000_905,
-                    "Deleted data stays on disk until {bytes} bytes are free for its compaction",
-                    needed);
-        }
-        return fits;
     }
 }

@@ -18,6 +18,7 @@ import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.RecordStore;
+import java.util.Arrays;
 
 /**
  * {@code compact}: writes the files of a collection and its indexes anew on this member, without what was deleted.
@@ -79,19 +80,24 @@ public final class CompactCommand extends DeclaredCommand<CompactCommand.Request
         if (size >> 20 < targetMegabytes) {
             return 0;
         }
-        long freed = compact(engine, Family.RECORDS, records.start(), records.end());
+        long freed = compact(engine, Family.RECORDS, records.start(), records.end(), operation);
         for (IndexEntry index : collection.indexes()) {
             operation.checkAlive();
             IndexStore entries = new IndexStore(index.ident());
-            freed += compact(engine, Family.INDEX, entries.start(), entries.end());
+            freed += compact(engine, Family.INDEX, entries.start(), entries.end(), operation);
         }
         return freed;
     }
 
-    private static long compact(Engine engine, Family family, byte[] from, byte[] to) {
+    private static long compact(Engine engine, Family family, byte[] from, byte[] to, Operation operation) {
+        engine.files().checkRoomToCompact();
         engine.flush();
         long before = engine.estimatedBytes(family, from, to);
-        engine.compact(family, from, to);
+        byte[] position = from;
+        while (!Arrays.equals(position, to)) {
+            operation.checkAlive();
+            position = engine.files().compactStep(family, position, to, Long.MAX_VALUE);
+        }
         return before - engine.estimatedBytes(family, from, to);
     }
 }

@@ -1,0 +1,62 @@
+package io.ostraka.storage;
+
+import io.ostraka.core.file.Directories;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.jspecify.annotations.NullMarked;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.RocksDBException;
+
+/** Pauses RocksDB's automatic compactions while they could fill the disk, which would stop the member. Thread-safe. */
+@NullMarked
+final class CompactionGuard {
+    /** Exceeds what a secondary keeps free, so that compaction pauses before replication does. */
+    private static final long MARGIN_BYTES = 2 * StoreFiles.MIN_FREE_BYTES;
+
+    private final long maxOutputBytes;
+    private volatile long outputBytes;
+    private volatile boolean active;
+    private boolean paused;
+
+    /** Decides from the files alone, because RocksDB starts to compact as it opens. */
+    CompactionGuard(Path directory, StorageLimits limits) throws IOException {
+        // RocksDB keeps a quarter of its threads for flushes.
+        int threads = Math.max(1, limits.backgroundJobs() - Math.max(1, limits.backgroundJobs() / 4));
+        maxOutputBytes = threads * StoreHandles.MAX_COMPACTION_BYTES;
+        outputBytes = Math.min(
+                maxOutputBytes,
+                Directories.list(directory, ".*\\.sst").stream()
+                        .mapToLong(file -> file.toFile().length())
+                        .sum());
+        paused = directory.toFile().getUsableSpace() < outputBytes + MARGIN_BYTES;
+        active = !paused;
+    }
+
+    synchronized boolean isPaused() {
+        return paused;
+    }
+
+    /** Pauses or resumes compaction, given the free space that flushes do not need. */
+    synchronized void check(StoreHandles store, long spareBytes) throws RocksDBException {
+        outputBytes = Math.min(maxOutputBytes, store.largestFamilyBytes());
+        boolean pause = spareBytes < outputBytes + MARGIN_BYTES;
+        if (pause != paused) {
+            for (ColumnFamilyHandle family : store.handles().values()) {
+                store.database()
+                        .setOptions(
+                                family,
+                                MutableColumnFamilyOptions.builder()
+                                        .setDisableAutoCompactions(pause)
+                                        .build());
+            }
+            paused = pause;
+        }
+        active = !pause || (active && store.database().getLongProperty("rocksdb.num-running-compactions") > 0);
+    }
+
+    /** Returns the disk space that automatic compactions may still take. */
+    long reservedBytes() {
+        return active ? outputBytes : 0;
+    }
+}

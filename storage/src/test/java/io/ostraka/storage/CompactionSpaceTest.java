@@ -1,0 +1,55 @@
+package io.ostraka.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ostraka.core.key.RecordId;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CompactionSpaceTest {
+    @Test
+    void onlyACompactionThatFitsRuns(@TempDir Path directory) {
+        long free = 10 << 20;
+        RecordStore records = new RecordStore(1);
+        byte[] value = new byte[1 << 20];
+        new Random(1).nextBytes(value);
+        try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
+                Engine engine = Engine.open(directory, resources, Engine.Journal.ELSEWHERE)) {
+            engine.tuneCompaction(free);
+            for (int version = 0; version < 30; version++) {
+                try (Batch batch = engine.batch()) {
+                    records.put(batch, RecordId.of(1), value);
+                    engine.write(batch);
+                }
+                engine.flush();
+            }
+            StoreFiles files = engine.files();
+            assertThatThrownBy(() ->
+                            files.compactStep(Family.RECORDS, records.start(), records.end(), Long.MAX_VALUE, free))
+                    .hasMessageContaining("free disk space");
+            assertThat(files.tables()).hasSize(30);
+
+            files.compactStep(Family.RECORDS, records.start(), records.end(), value.length, free);
+            assertThat(files.tables()).hasSize(1);
+            assertThat(files.remainingBytes(Family.RECORDS, records.start(), records.end()))
+                    .isGreaterThanOrEqualTo(value.length);
+            try (Batch drop = engine.batch()) {
+                records.deleteAll(drop);
+                engine.write(drop);
+            }
+            assertThat(files.remainingBytes(Family.RECORDS, records.start(), records.end()))
+                    .isZero();
+
+            engine.tuneCompaction(1L << 30);
+            boolean paused = engine.withStore(
+                    "read the options",
+                    store -> store.database()
+                            .getOptions(store.handle(Family.RECORDS))
+                            .disableAutoCompactions());
+            assertThat(paused).isFalse();
+        }
+    }
+}
