@@ -4,6 +4,7 @@ import static io.ostraka.acceptance.recovery.ReplicaSets.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoDatabase;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
@@ -23,16 +24,19 @@ import java.util.function.BooleanSupplier;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What only a server in a process of its own shows: its carrier threads, its heap and its umask. */
 class ServerProcessTest {
-    private static final int QUERIES = 20;
 
     @TempDir
     Path root;
 
-    @Test
-    void otherClientsAreServedWhileEndlessQueriesRun() throws IOException {
+    /** A validator never yields its carrier thread. */
+    @ParameterizedTest
+    @CsvSource({"find, 20", "insert, 5"})
+    void otherClientsAreServedWhileEndlessOperationsRun(String command, int count) throws IOException {
         List<Socket> idle = new ArrayList<>();
         try (ExecutorService queries = Executors.newCachedThreadPool();
                 Mongod mongod = new Mongod(root).start()) {
@@ -43,15 +47,21 @@ class ServerProcessTest {
             data(mongod.client()).insertMany(LocalMembers.documents(0, 20_000, 1));
             Document slow = Document.parse(
                     "{$expr: {$lt: [{$reduce: {input: {$range: [0, 20000]}, initialValue: '$_id', in: {$add: ['$$value', 1]}}}, 0]}}");
-            for (int i = 0; i < QUERIES; i++) {
-                var _ = queries.submit(() -> data(mongod.client()).find(slow).first());
+            MongoDatabase validated = mongod.client().getDatabase("validated");
+            validated.runCommand(Document.parse("""
+                    {create: 'c', validator: {$expr: {$reduce: {input: {$range: [0, 200000]}, initialValue: '$n', in:
+                      {$reduce: {input: {$range: [0, 200000]}, initialValue: '$$value', in: {$add: ['$$value', 1]}}}}}}}"""));
+            for (int i = 0; i < count; i++) {
+                var _ = queries.submit(() -> command.equals("find")
+                        ? data(mongod.client()).find(slow).first()
+                        : validated.getCollection("c").insertOne(new Document("n", 1)));
             }
             try (MongoClient other = ClusterByHand.direct(mongod.address())) {
                 BooleanSupplier allRunning = () -> new Admin(other)
-                                .run("{currentOp: 1, 'command.find': 'c'}")
+                                .run("{currentOp: 1, 'command." + command + "': 'c'}")
                                 .getList("inprog", Document.class)
                                 .size()
-                        == QUERIES;
+                        == count;
                 Awaiting.await(allRunning);
                 for (int id = 0; id < 100; id++) {
                     assertThat(data(other).find(new Document("_id", id))).hasSize(1);

@@ -35,6 +35,7 @@ import io.ostraka.query.date.DateFormat;
 import io.ostraka.query.date.DateZone;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.value.Substrings;
 import io.ostraka.query.value.Values;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -148,7 +149,7 @@ final class StringFunctions {
         int start = in.offsetByCodePoints(0, (int) from);
         int end = in.offsetByCodePoints(0, (int) to);
         // $indexOfBytes needs the whole match before the end, and $indexOfCP only its start.
-        int found = (inBytes ? in.substring(0, end) : in).indexOf(what, start);
+        int found = Substrings.indexOf(inBytes ? in.substring(0, end) : in, what, start);
         if (!inBytes && found >= end && length > 0) {
             return new BsonInt32(-1);
         }
@@ -218,7 +219,7 @@ final class StringFunctions {
             String find = arguments[1].asString().getValue();
             String replacement = arguments[2].asString().getValue();
             long count = 0;
-            for (int at = text.indexOf(find); at >= 0; at = all ? nextMatch(text, find, at) : -1) {
+            for (int at = Substrings.indexOf(text, find, 0); at >= 0; at = all ? nextMatch(text, find, at) : -1) {
                 count++;
             }
             long length = text.length() + count * (replacement.length() - find.length());
@@ -227,7 +228,7 @@ final class StringFunctions {
                 memory.hold(2 * length);
                 StringBuilder result = new StringBuilder((int) length);
                 int copied = 0;
-                for (int at = text.indexOf(find); at >= 0; at = all ? nextMatch(text, find, at) : -1) {
+                for (int at = Substrings.indexOf(text, find, 0); at >= 0; at = all ? nextMatch(text, find, at) : -1) {
                     result.append(text, copied, at).append(replacement);
                     copied = at + find.length();
                 }
@@ -241,7 +242,7 @@ final class StringFunctions {
         if (find.isEmpty()) {
             return previous < text.length() ? text.offsetByCodePoints(previous, 1) : -1;
         }
-        return text.indexOf(find, previous + find.length());
+        return Substrings.indexOf(text, find, previous + find.length());
     }
 
     private static void checkLength(String name, long length) {
@@ -265,7 +266,9 @@ final class StringFunctions {
         String separator = by.asString().getValue();
         try (BoundedArray parts = new BoundedArray("$split", context)) {
             int start = 0;
-            for (int at = whole.indexOf(separator); at >= 0; at = whole.indexOf(separator, start)) {
+            for (int at = Substrings.indexOf(whole, separator, 0);
+                    at >= 0;
+                    at = Substrings.indexOf(whole, separator, start)) {
                 parts.add(new BsonString(whole.substring(start, at)));
                 start = at + separator.length();
             }

@@ -19,6 +19,8 @@ import org.bson.BsonValue;
 
 /** Turns a filter into a test that runs on raw bytes. Patterns, paths and operands are prepared here, once. */
 public final class FilterCompiler {
+    private static final int CONDITIONS_PER_CHECK = 8;
+
     private FilterCompiler() {}
 
     public static DocumentTest compile(Filter filter, RunContext context) {
@@ -69,6 +71,18 @@ public final class FilterCompiler {
         for (int i = 0; i < tests.length; i++) {
             tests[i] = compile(filters.get(i), context);
         }
+        return interruptible(tests, context);
+    }
+
+    /** Each of many conditions can scan a large array, so one check per document is not enough. */
+    private static DocumentTest[] interruptible(DocumentTest[] tests, RunContext context) {
+        for (int i = CONDITIONS_PER_CHECK; i < tests.length; i += CONDITIONS_PER_CHECK) {
+            DocumentTest test = tests[i];
+            tests[i] = document -> {
+                context.interruption().check();
+                return test.test(document);
+            };
+        }
         return tests;
     }
 
@@ -100,18 +114,21 @@ public final class FilterCompiler {
     private static DocumentTest field(FieldPath path, ValueTest test, RunContext context) {
         return switch (test) {
             case ValueTest.Not(var all) -> {
-                DocumentTest inner =
-                        and(all.stream().map(part -> field(path, part, context)).toArray(DocumentTest[]::new));
+                DocumentTest inner = fieldAll(path, all, context);
                 yield document -> !inner.test(document);
             }
             case ValueTest.AllOf(var all) when all.isEmpty() -> _ -> false;
-            case ValueTest.AllOf(var all) ->
-                and(all.stream().map(part -> field(path, part, context)).toArray(DocumentTest[]::new));
+            case ValueTest.AllOf(var all) -> fieldAll(path, all, context);
             default -> {
                 CursorTest compiled = value(test, context);
                 yield document -> PathWalk.any(document, path, compiled);
             }
         };
+    }
+
+    private static DocumentTest fieldAll(FieldPath path, List<ValueTest> all, RunContext context) {
+        return and(interruptible(
+                all.stream().map(part -> field(path, part, context)).toArray(DocumentTest[]::new), context));
     }
 
     /** A test of one value, without looking into it as an array unless the test itself does. */

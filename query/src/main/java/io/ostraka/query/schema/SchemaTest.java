@@ -32,7 +32,7 @@ public final class SchemaTest {
 
     private final Runnable checkpoint;
 
-    /** @param checkpoint is called regularly during long pattern matches */
+    /** @param checkpoint is called regularly during long matches */
     public SchemaTest(Runnable checkpoint) {
         this.checkpoint = checkpoint;
     }
@@ -117,6 +117,7 @@ public final class SchemaTest {
         return switch (rule) {
             case Schema.TypeIs(var unused, var types, var source) -> types.contains((int) subject.type());
             case Schema.Among(var values) -> {
+                checkpoint.run();
                 Value own = Value.of(subject.value());
                 yield values.stream().anyMatch(value -> Value.of(value).equals(own));
             }

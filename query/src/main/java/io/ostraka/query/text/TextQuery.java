@@ -1,6 +1,7 @@
 package io.ostraka.query.text;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.query.value.Substrings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -130,8 +131,8 @@ public record TextQuery(String search, Optional<String> language, boolean caseSe
             Map<String, Double> scores = new HashMap<>();
             rules.read(document, (text, weight, language) -> {
                 String seen = parts.phrases.isEmpty() && parts.refusedPhrases.isEmpty() ? "" : seen(text);
-                phrasesLeft.removeIf(seen::contains);
-                refused[0] |= parts.refusedPhrases.stream().anyMatch(seen::contains);
+                phrasesLeft.removeIf(phrase -> Substrings.contains(seen, phrase));
+                refused[0] |= parts.refusedPhrases.stream().anyMatch(phrase -> Substrings.contains(seen, phrase));
                 Words tokenizer =
                         byLanguage.computeIfAbsent(Language.of(language).orElse(Language.NONE), Words::new);
                 List<Words.Word> words = tokenizer.of(text, care());

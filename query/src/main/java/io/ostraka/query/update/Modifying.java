@@ -64,13 +64,7 @@ final class Modifying {
                                 ? each.isDocument() && test.test(RawDocument.of(each.asDocument()))
                                 : test.test(alone(each)));
             }
-            case Modifier.PullAll(var values) ->
-                pull(
-                        "$pullAll",
-                        place,
-                        root,
-                        each -> values.stream()
-                                .anyMatch(value -> context.collation().equal(value, each)));
+            case Modifier.PullAll(var values) -> pull("$pullAll", place, root, each -> contains(values, each));
             case Modifier.CurrentDate(var timestamp) ->
                 place.set(timestamp ? context.clusterTime() : new BsonDateTime(context.nowMillis()));
             case Modifier.Bit(var steps) -> steps.forEach(step -> bit(place, step.operation(), step.operand()));
@@ -191,10 +185,15 @@ final class Modifying {
     private void addToSet(Place place, List<BsonValue> values, BsonDocument root) {
         BsonArray array = arrayToFill("$addToSet", place, root);
         for (BsonValue value : values) {
-            if (array.stream().noneMatch(each -> context.collation().equal(each, value))) {
+            if (!contains(array, value)) {
                 array.add(own(value));
             }
         }
+    }
+
+    private boolean contains(List<BsonValue> values, BsonValue wanted) {
+        context.interruption().check();
+        return values.stream().anyMatch(value -> context.collation().equal(value, wanted));
     }
 
     private static void pull(String operator, Place place, BsonDocument root, Predicate<BsonValue> out) {
