@@ -11,6 +11,7 @@ import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.client.ClientLimits;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.client.StartedCommand;
+import io.ostraka.wire.transport.Acceptor;
 import io.ostraka.wire.transport.Transport;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -152,19 +153,37 @@ class ClusterClientTest {
                             error -> assertThat(error.code()).isEqualTo(ErrorCode.MAX_TIME_MS_EXPIRED));
             Operation killed = EchoServer.operation(30_000);
             Thread killer = Thread.startVirtualThread(() -> {
-                echo.entered.acquireUninterruptibly();
-                echo.entered.acquireUninterruptibly();
+                // The first request may have expired before it arrived.
+                while (!echo.gates.containsKey("y")) {
+                    echo.entered.acquireUninterruptibly();
+                }
                 killed.kill(ErrorCode.INTERRUPTED.because("killed by the test"));
             });
             assertThatThrownBy(() -> client.run(echo.address(), "db", EchoServer.bson("{wait: 'y'}"), killed))
                     .hasMessage("killed by the test");
             killer.join();
-            assertThat(echo.left.tryAcquire(2, 10, TimeUnit.SECONDS))
+            assertThat(echo.left.tryAcquire(echo.gates.size(), 10, TimeUnit.SECONDS))
                     .as("both have ended there")
                     .isTrue();
             assertThat(client.run(echo.address(), "db", EchoServer.bson("{echo: 1}"), EchoServer.operation(5000)))
                     .as("the connection goes on")
                     .isNotNull();
+        }
+    }
+
+    @Test
+    void aDeadlineDuringTheHandshakeIsNotANetworkError() throws Exception {
+        try (EchoServer echo = new EchoServer();
+                Acceptor silent = echo.sockets.listen("127.0.0.1", 0);
+                ClusterClient client = echo.client(echo.sockets, EchoServer.KEY)) {
+            assertThatThrownBy(() -> client.run(
+                            "127.0.0.1:" + silent.port(),
+                            "db",
+                            EchoServer.bson("{echo: 1}"),
+                            EchoServer.operation(200)))
+                    .isInstanceOfSatisfying(
+                            CommandException.class,
+                            error -> assertThat(error.code()).isEqualTo(ErrorCode.MAX_TIME_MS_EXPIRED));
         }
     }
 

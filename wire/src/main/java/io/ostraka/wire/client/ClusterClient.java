@@ -174,9 +174,17 @@ public final class ClusterClient implements AutoCloseable {
         Peer peer = peer(address);
         RawDocument body = body(database, command, operation);
         Optional<ExclusiveRequest> exclusive = sendExclusively(peer, body, sequences, operation);
-        return exclusive.isPresent()
-                ? exclusive.get().reply()
-                : among(peer, address, body, sequences, replyDeadline(operation), operation);
+        try {
+            return exclusive.isPresent()
+                    ? exclusive.get().reply()
+                    : among(peer, address, body, sequences, replyDeadline(operation), operation);
+        } catch (CommandException failed) {
+            // The operation's deadline also limits connecting. It must not look like a retryable network error.
+            if (failed.code() == NETWORK_TIMEOUT || wasNotSent(failed)) {
+                operation.checkAlive();
+            }
+            throw failed;
+        }
     }
 
     private RawDocument body(String database, RawDocument command, Operation operation) {
