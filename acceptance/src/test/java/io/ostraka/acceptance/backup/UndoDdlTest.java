@@ -2,9 +2,11 @@ package io.ostraka.acceptance.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.IndexOptions;
 import io.ostraka.acceptance.node.OneNode;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
@@ -19,6 +21,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -124,6 +128,58 @@ class UndoDdlTest {
                 .contains("No DDL operation");
         assertThat(new ToolRun("restore", "--from", archive(), "--before", "5:5", "--time", "5:5").exitsWith(2))
                 .contains("excludes --time");
+    }
+
+    @Test
+    void onlyATtlIndexBuildMovesTheRestorePointBack() throws IOException {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(1));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            new Admin(client).run("{shardCollection: 'shop.a', key: {_id: 1}}");
+            try (var _ = ToolRun.follow(cluster.connectionString(), archive())) {
+                dropDuringIndexBuild(client, "plain", new IndexOptions());
+                dropDuringIndexBuild(client, "ttl", new IndexOptions().expireAfter(1L, TimeUnit.DAYS));
+            }
+        }
+        String list = ToolRun.succeeds("backup", "--list-ddl", archive());
+        Map.of("drop shop.plain", "drop shop.plain", "drop shop.ttl", "createIndexes shop.a ttl_1")
+                .forEach((chosen, firstExcluded) -> assertThat(ToolRun.succeeds(
+                                "restore",
+                                "--from",
+                                archive(),
+                                "--to",
+                                directory.resolve(chosen),
+                                "--before",
+                                ToolRun.time(start(list, chosen))))
+                        .contains("Restored to "
+                                + TimeRange.describe(new BsonTimestamp(
+                                        start(list, firstExcluded).getValue() - 1))));
+    }
+
+    private static BsonTimestamp start(String list, String operation) {
+        String line = list.lines()
+                .filter(each -> each.endsWith(operation))
+                .findFirst()
+                .orElseThrow();
+        return TimeRange.parse(line.substring(line.indexOf('(') + 1, line.indexOf(')')))
+                .first();
+    }
+
+    /** Creates and drops a collection while a transaction delays an index build on another one. */
+    private static void dropDuringIndexBuild(MongoClient client, String name, IndexOptions options) {
+        MongoCollection<Document> coordinators = new Admin(client).config("coordinators");
+        Awaiting.await(() -> coordinators.countDocuments() == 0);
+        CompletableFuture<String> build;
+        try (ClientSession session = client.startSession()) {
+            session.startTransaction();
+            collection(client, "shop.a").insertOne(session, new Document());
+            build = CompletableFuture.supplyAsync(
+                    () -> collection(client, "shop.a").createIndex(new Document(name, 1), options),
+                    Thread.ofPlatform()::start);
+            Awaiting.await(() -> coordinators.countDocuments() == 1);
+            collection(client, "shop." + name).insertOne(new Document());
+            collection(client, "shop." + name).drop();
+        }
+        assertThat(build.join()).isEqualTo(name + "_1");
     }
 
     /** The fixture holds the same mistakes, and their event times in {@code events.txt}. */

@@ -70,6 +70,16 @@ final class DdlAssembler {
             return first.kind() != DdlStep.Kind.EVENT;
         }
 
+        boolean isDestructive() {
+            return switch (command) {
+                case "collMod", "drop", "dropDatabase", "dropIndexes", "renameCollection" -> true;
+                case "createIndexes" ->
+                    (isCoordinated() ? request.getArray("indexes").stream() : Stream.ofNullable(request.get("spec")))
+                            .anyMatch(index -> index.asDocument().containsKey("expireAfterSeconds"));
+                default -> false;
+            };
+        }
+
         String target() {
             return request.get("to") instanceof BsonString to ? to.getValue() : "";
         }
@@ -176,6 +186,7 @@ final class DdlAssembler {
                         draft.replaces ? "$out" : "create",
                         draft.target(),
                         "",
+                        draft.replaces,
                         draft.start,
                         draft.startArchived,
                         draft.event,
@@ -189,6 +200,7 @@ final class DdlAssembler {
                         draft.command,
                         namespace,
                         details(draft),
+                        draft.isDestructive(),
                         draft.start,
                         draft.startArchived,
                         draft.event,

@@ -1,13 +1,13 @@
 package io.ostraka.backup.ddl;
 
 import java.util.Optional;
-import java.util.Set;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * A DDL operation in an archive.
  *
+ * @param destructive whether it can remove data, indexes or constraints
  * @param start the time of its first archived write, which identifies it
  * @param startArchived false if it started before the log did
  * @param event the time of its change event, or of its end if it has none; empty if the log ends first
@@ -18,17 +18,14 @@ public record DdlOperation(
         String command,
         String namespace,
         String details,
+        boolean destructive,
         BsonTimestamp start,
         boolean startArchived,
         Optional<BsonTimestamp> event,
         BsonTimestamp logEnd) {
-    /** These can remove data, indexes or constraints, also by setting a TTL. Other operations only move data. */
-    private static final Set<String> DESTRUCTIVE =
-            Set.of("$out", "collMod", "createIndexes", "drop", "dropDatabase", "dropIndexes", "renameCollection");
-
     /** Whether servers restored to a time would carry out a destructive operation whose change event is later. */
     public boolean isPendingAt(BsonTimestamp time) {
-        return DESTRUCTIVE.contains(command)
+        return destructive
                 && start.compareTo(time) <= 0
                 && event.map(at -> time.compareTo(at) < 0).orElseGet(() -> time.compareTo(logEnd) <= 0);
     }
