@@ -29,6 +29,8 @@ class WriteConcernTest {
             "{findAndModify: 'c', query: {y: 'none'}, remove: true",
             "{delete: 'c', deletes: [{q: {y: 2}, limit: 1}]",
             "{bulkWrite: 1, ops: [{insert: 0, document: {k: 3}}], nsInfo: [{ns: 'w.c'}]",
+            "{bulkWrite: 1, ops: [{update: 0, filter: {x: 'none'}, updateMods: {$set: {x: 1}}}], nsInfo: [{ns: 'w.c'}]",
+            "{bulkWrite: 1, ops: [{delete: 0, filter: {x: 'none'}}], nsInfo: [{ns: 'w.c'}]",
             "{aggregate: 'c', pipeline: [{$out: 'out'}], cursor: {}",
             "{aggregate: 'c', pipeline: [{$out: {db: 'other', coll: 'out'}}], cursor: {}",
             "{aggregate: 'out', pipeline: [{$merge: {into: 'c'}}], cursor: {}",

@@ -4,6 +4,7 @@ import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.WriteConcernGate;
 import io.ostraka.command.request.BulkWriteRequest;
 import io.ostraka.command.request.BulkWriteResults;
 import io.ostraka.command.request.DeleteRequest;
@@ -25,6 +26,7 @@ import io.ostraka.router.gather.StreamCursor;
 import io.ostraka.router.write.BatchWriter;
 import io.ostraka.router.write.DeleteStatements;
 import io.ostraka.router.write.InsertStatements;
+import io.ostraka.router.write.ShardWriteConcern;
 import io.ostraka.router.write.Statements;
 import io.ostraka.router.write.UpdateStatements;
 import java.util.List;
@@ -129,8 +131,11 @@ final class WriteCommands {
 
     private final class BulkWrite extends DeclaredCommand<BulkWriteRequest> {
         private final Insert insert = new Insert();
-        private final Update update = new Update();
-        private final Delete delete = new Delete();
+        // An update or delete that matches nothing may send no write that carries the concern.
+        private final Command<UpdateRequest> update =
+                new WriteConcernGate<>(new Update(), new ShardWriteConcern(services));
+        private final Command<DeleteRequest> delete =
+                new WriteConcernGate<>(new Delete(), new ShardWriteConcern(services));
 
         BulkWrite() {
             super(CrudSpecs.BULK_WRITE);
