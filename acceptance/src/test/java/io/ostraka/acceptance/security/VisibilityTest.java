@@ -272,6 +272,14 @@ class VisibilityTest {
         assertThat(events(server, "{drop: 'implicit'}")).containsExactly("dropCollection d.implicit");
     }
 
+    @Test
+    void theAuditLogRecordsBalancerChanges() throws IOException {
+        for (String command : List.of("balancerStart", "balancerStop")) {
+            assertThat(events(SERVERS.getLast(), "{" + command + ": 1, $db: 'admin'}"))
+                    .containsExactly(command + " admin");
+        }
+    }
+
     /** Runs a command, and returns the events that the client's own server recorded for it. */
     private static List<String> events(Server server, String command) throws IOException {
         String remote = run(server.root, "{whatsmyuri: 1}").getString("you");

@@ -37,6 +37,9 @@ public final class AuditLog {
     private static final int MAX_ARGUMENT_BYTES = 16 << 10;
     private static final Set<String> DATA_WRITES = Set.of("insert", "update", "delete", "findAndModify", "bulkWrite");
     private static final Set<String> CONTROLS = Set.of(
+            "balancerStart",
+            "balancerStop",
+            "rejoinCluster",
             "replSetInitiate",
             "replSetReconfig",
             "rotateCertificates",
