@@ -292,7 +292,8 @@ public final class CollectionWriter {
                 }
                 if (!committed) {
                     target.get().checkNoIndexBuild("replace");
-                    if (OutCollection.isOne(from)) {
+                    // The oplog does not record the indexes of the temporary collection, so a replay lacks them.
+                    if (OutCollection.isOne(from) && !operation.command().equals("applyOps")) {
                         OutTarget.checkUnchanged(source, target.get());
                     }
                 }
