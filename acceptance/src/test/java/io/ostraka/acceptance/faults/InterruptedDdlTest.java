@@ -295,6 +295,40 @@ class InterruptedDdlTest {
     }
 
     @Test
+    void theOplogOfAnOutReplaysOntoAnIndexedTarget() {
+        deployment = member;
+        fill("source", 2, 1);
+        run(BUILD + "}");
+        MongoCollection<Document> oplog = member.client().getDatabase("local").getCollection("oplog.rs");
+        Object start = oplog.find().sort(new Document("$natural", -1)).first().get("ts");
+        run("{aggregate: 'source', pipeline: [{$out: 'c'}], cursor: {}}");
+        List<Document> entries =
+                oplog.find(new Document("ts", new Document("$gt", start))).into(new ArrayList<>()).stream()
+                        .flatMap(entry ->
+                                entry
+                                        .get("o", Document.class)
+                                        .getList("applyOps", Document.class, List.of(entry))
+                                        .stream())
+                        .toList();
+        run("{drop: 'c'}");
+        run(BUILD + "}");
+        member.client().getDatabase("admin").runCommand(new Document("applyOps", entries));
+        assertThat(collection("c").countDocuments()).isEqualTo(2);
+    }
+
+    @Test
+    void concurrentOutsReplaceAMovedTargetInTurn() {
+        fill("source", 2, 1);
+        fill("c", 5, 1);
+        run("{moveCollection: '@.c', toShard: 'shard0'}");
+        List<CompletableFuture<Integer>> outs = IntStream.range(0, 4)
+                .mapToObj(_ -> begin("{aggregate: 'source', pipeline: [{$out: 'c'}], cursor: {}}", () -> true))
+                .toList();
+        assertThat(outs).map(CompletableFuture::join).containsOnly(0);
+        assertThat(collection("c").countDocuments()).isEqualTo(2);
+    }
+
+    @Test
     void aRejectedRenameKeepsItsShardedTarget() {
         fill("c", 3, 1);
         fill("plain", 5, 1);

@@ -117,14 +117,30 @@ final class ClusterRename {
         }
     }
 
+    /** Restarts if another operation replaces the target while this one waits for its locks. */
     private BsonDocument rename(ClusterRenameRequest request, Optional<UUID> expected, Operation operation) {
+        while (true) {
+            Optional<UUID> replaced = target(request).map(CollectionRow::uuid);
+            try {
+                return attempt(request, expected, replaced, operation);
+            } catch (CommandException e) {
+                if (e.code() != ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS
+                        || target(request).map(CollectionRow::uuid).equals(replaced)) {
+                    throw e;
+                }
+                operation.checkAlive();
+            }
+        }
+    }
+
+    private BsonDocument attempt(
+            ClusterRenameRequest request, Optional<UUID> expected, Optional<UUID> replaced, Operation operation) {
         new ReshardingOperations(services).endBefore(request.from(), operation);
         if (request.dropTarget()) {
             new ReshardingOperations(services).endBefore(request.to(), operation);
         }
         CollectionRow from = source(request);
         CollectionDdlCommands.checkNotReplaced(from, expected);
-        Optional<CollectionRow> to = services.catalog().collection(request.to()).filter(_ -> request.dropTarget());
         Optional<RenameCollection.Reservation> reservation = request.dropTarget()
                 ? Optional.empty()
                 : Optional.of(new RenameCollection.Reservation(
@@ -135,17 +151,22 @@ final class ClusterRename {
                 CollectionDdlCommands.shards(services, CollectionDdlCommands.owner(services, request.from()));
         services.driver()
                 .run(
-                        new RenameCollection(
-                                request.from(),
-                                request.to(),
-                                from.uuid(),
-                                shards,
-                                reservation,
-                                to.map(CollectionRow::uuid)),
-                        () -> to.filter(_ -> OutCollection.isOne(request.from()))
-                                .ifPresent(target -> checkOutTarget(from, target, operation)),
+                        new RenameCollection(request.from(), request.to(), from.uuid(), shards, reservation, replaced),
+                        () -> checkTarget(request, from, replaced, operation),
                         operation.deadline());
         return new BsonDocument("renamed", BsonBoolean.TRUE);
+    }
+
+    private void checkTarget(
+            ClusterRenameRequest request, CollectionRow from, Optional<UUID> replaced, Operation operation) {
+        Optional<CollectionRow> target = target(request);
+        if (!target.map(CollectionRow::uuid).equals(replaced)) {
+            throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "Cannot rename %s: the target %s was replaced. Retry the operation.", request.from(), request.to());
+        }
+        if (target.isPresent() && OutCollection.isOne(request.from())) {
+            checkOutTarget(from, target.get(), operation);
+        }
     }
 
     /** Rejects an {@code $out} whose target was sharded, indexed or modified after the pipeline started. */
@@ -180,6 +201,11 @@ final class ClusterRename {
 
     private CollectionRow source(ClusterRenameRequest request) {
         return services.catalog().collection(request.from()).orElseThrow(() -> missing(request.from()));
+    }
+
+    /** Returns the tracked collection that the rename would drop. */
+    private Optional<CollectionRow> target(ClusterRenameRequest request) {
+        return services.catalog().collection(request.to()).filter(_ -> request.dropTarget());
     }
 
     private ShardId primary(Namespace namespace) {
