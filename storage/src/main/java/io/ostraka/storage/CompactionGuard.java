@@ -3,6 +3,7 @@ package io.ostraka.storage;
 import io.ostraka.core.file.Directories;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.MutableColumnFamilyOptions;
@@ -37,10 +38,12 @@ final class CompactionGuard {
         return paused;
     }
 
-    /** Pauses or resumes compaction, given the free space that flushes do not need. */
-    synchronized void check(StoreHandles store, long spareBytes) throws RocksDBException {
-        outputBytes = Math.min(maxOutputBytes, store.largestFamilyBytes());
-        boolean pause = spareBytes < outputBytes + MARGIN_BYTES;
+    /** Pauses or resumes compaction, given the free space that flushes and manual compactions do not need. */
+    synchronized void check(StoreHandles store, LongSupplier spareBytes) throws RocksDBException {
+        // The families are flushed together, so they become due together, and a checkpoint can keep all their inputs.
+        outputBytes =
+                Math.min(maxOutputBytes, store.database().getAggregatedLongProperty("rocksdb.live-sst-files-size"));
+        boolean pause = spareBytes.getAsLong() < outputBytes + MARGIN_BYTES;
         if (pause != paused) {
             for (ColumnFamilyHandle family : store.handles().values()) {
                 store.database()

@@ -17,7 +17,6 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
@@ -26,7 +25,6 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
-import org.rocksdb.Status;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -334,18 +332,16 @@ public final class Engine implements AutoCloseable {
     }
 
     /** Writes a range of keys anew without what was deleted. Ends early where this is closed meanwhile. */
-    void compact(Family family, byte[] from, byte[] to) {
+    void compact(Family family, byte[] from, byte[] to, BooleanSupplier diskFull) {
         files.checkNotFrozen("compact");
         use.readLock().lock();
-        try (CompactRangeOptions options = new CompactRangeOptions()
-                .setExclusiveManualCompaction(false)
-                .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized)) {
+        try {
             compactions.incrementAndGet();
             check();
-            opened.database().compactRange(handle(family), from, to, options);
+            new ManualCompaction(diskFull).run(opened, family, from, to);
             idle.closeAll();
         } catch (RocksDBException e) {
-            if (!shuttingDown && (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete)) {
+            if (!shuttingDown && !ManualCompaction.isIncomplete(e)) {
                 throw fail("Cannot compact the store in " + folder, e);
             }
         } finally {
@@ -406,7 +402,7 @@ public final class Engine implements AutoCloseable {
         }
         try {
             if (!closed && failure == null) {
-                opened.compactionGuard().check(opened, freeBytes - files.flushBytes());
+                opened.compactionGuard().check(opened, () -> freeBytes - files.neededBytes());
                 opened.indexCompaction().check(opened);
             }
         } catch (RocksDBException e) {

@@ -136,10 +136,18 @@ public final class StoreFiles {
         return directory().resolveSibling(".").toFile().getUsableSpace();
     }
 
+    private long freeAfterFlush() {
+        return freeBytes() - Math.min(writtenSinceFlush.get(), engine.limits().writeBufferBytes());
+    }
+
+    /** Returns the disk space that a flush and the running manual compactions need. */
+    long neededBytes() {
+        return compactingBytes.get() + flushBytes() + MARGIN_BYTES;
+    }
+
     /** Whether the disk can take another batch and a flush, besides the output of compactions. Takes no lock. */
     public boolean hasRoom() {
-        long spare =
-                freeBytes() - Math.min(writtenSinceFlush.get(), engine.limits().writeBufferBytes()) - MIN_FREE_BYTES;
+        long spare = freeAfterFlush() - MIN_FREE_BYTES;
         boolean room = spare >= 0;
         if (hadRoom.getAndSet(room) && !room) {
             LogEvent.log(
@@ -172,10 +180,11 @@ public final class StoreFiles {
     }
 
     private void checkRoomToCompact(long freeBytes) {
-        long needed = compactingBytes.get() + flushBytes() + MARGIN_BYTES;
+        long needed = neededBytes();
         if (freeBytes < needed) {
             throw ErrorCode.OUT_OF_DISK_SPACE.because(
-                    "Compaction needs %d bytes of free disk space, but only %d are available", needed, freeBytes);
+                    "Compaction needs %d bytes of free disk space, but only %d are available",
+                    needed, Math.max(0, freeBytes));
         }
     }
 
@@ -201,7 +210,14 @@ public final class StoreFiles {
         compactingBytes.addAndGet(step.outputBytes());
         try {
             checkRoomToCompact(freeBytes);
-            engine.compact(family, from, step.end());
+            // Automatic compactions pause if both kinds do not fit, but one may be running already.
+            unlessFrozen(() -> engine.withStore("pause compaction", store -> {
+                store.compactionGuard().check(store, () -> freeBytes - neededBytes());
+                return true;
+            }));
+            checkRoomToCompact(freeBytes - engine.compactionGuard().reservedBytes());
+            long keepFree = Math.clamp((freeBytes - neededBytes()) / 2, MARGIN_BYTES / 2, 4 * MIN_FREE_BYTES);
+            engine.compact(family, from, step.end(), () -> freeAfterFlush() < keepFree);
             return step.end();
         } finally {
             compactingBytes.addAndGet(-step.outputBytes());

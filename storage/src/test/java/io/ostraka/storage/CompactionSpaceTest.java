@@ -30,6 +30,9 @@ class CompactionSpaceTest {
             assertThatThrownBy(() ->
                             files.compactStep(Family.RECORDS, records.start(), records.end(), Long.MAX_VALUE, free))
                     .hasMessageContaining("free disk space");
+            assertThatThrownBy(() -> engine.compact(Family.RECORDS, records.start(), records.end(), () -> true))
+                    .hasMessageContaining("canceled");
+            assertThat(engine.failure()).isEmpty();
             assertThat(files.tables()).hasSize(30);
 
             files.compactStep(Family.RECORDS, records.start(), records.end(), value.length, free);
@@ -44,12 +47,35 @@ class CompactionSpaceTest {
                     .isZero();
 
             engine.tuneCompaction(1L << 30);
-            boolean paused = engine.withStore(
-                    "read the options",
-                    store -> store.database()
-                            .getOptions(store.handle(Family.RECORDS))
-                            .disableAutoCompactions());
-            assertThat(paused).isFalse();
+            assertThat(isPaused(engine)).isFalse();
         }
+    }
+
+    @Test
+    void automaticCompactionPausesForAManualOneIfBothDoNotFit(@TempDir Path directory) {
+        long free = 52 << 20;
+        RecordStore records = new RecordStore(1);
+        byte[] value = new byte[10 << 20];
+        new Random(1).nextBytes(value);
+        try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
+                Engine engine = Engine.open(directory, resources, Engine.Journal.ELSEWHERE);
+                Batch batch = engine.batch()) {
+            records.put(batch, RecordId.of(1), value);
+            engine.write(batch);
+            engine.flush();
+            engine.tuneCompaction(free);
+            assertThat(isPaused(engine)).isFalse();
+
+            engine.files().compactStep(Family.RECORDS, records.start(), records.end(), Long.MAX_VALUE, free);
+            assertThat(isPaused(engine)).isTrue();
+        }
+    }
+
+    private static boolean isPaused(Engine engine) {
+        return engine.withStore(
+                "read the options",
+                store -> store.database()
+                        .getOptions(store.handle(Family.RECORDS))
+                        .disableAutoCompactions());
     }
 }

@@ -51,6 +51,9 @@ final class SpaceReclaimer {
     /** Collects related deletions, and lets ordinary compaction do the work on a busy store. */
     private static final long DELAY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** A job that ran out of space is retried after this many times as long as it ran. */
+    private static final int RETRY_FACTOR = 10;
+
     /** The idents, or for the oplog the cluster times, from {@code from} up to {@code to}. */
     private record Range(Family family, long from, long to, boolean deleted) {
         byte[] key(long bound) {
@@ -64,6 +67,7 @@ final class SpaceReclaimer {
         BooleanSupplier released;
         byte[] position;
         long liveBytes;
+        long retryNanos;
         boolean flushed;
         boolean warned;
 
@@ -72,6 +76,7 @@ final class SpaceReclaimer {
             this.range = range;
             this.createdNanos = createdNanos;
             this.released = released;
+            retryNanos = createdNanos;
             position = range.key(range.from());
         }
     }
@@ -224,6 +229,7 @@ final class SpaceReclaimer {
         for (JobKey key : List.copyOf(jobs.keySet())) {
             Job job = Objects.requireNonNull(jobs.get(key));
             if ((diskLow || clock.nanos() - job.createdNanos >= DELAY_NANOS)
+                    && clock.nanos() - job.retryNanos >= 0
                     && job.released.getAsBoolean()
                     && advance(job)) {
                 jobs.remove(key);
@@ -249,6 +255,7 @@ final class SpaceReclaimer {
             return true;
         }
         long live = liveBytes(range);
+        long start = clock.nanos();
         try {
             if (!job.flushed) {
                 engine.files().checkRoomToCompact();
@@ -262,6 +269,7 @@ final class SpaceReclaimer {
             if (e.code() != ErrorCode.OUT_OF_DISK_SPACE) {
                 throw e;
             }
+            job.retryNanos = start + RETRY_FACTOR * (clock.nanos() - start);
             if (live < job.liveBytes) {
                 // Later deletions can make the output fit, once their snapshots have closed too.
                 job.liveBytes = live;
