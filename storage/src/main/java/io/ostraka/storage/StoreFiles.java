@@ -142,7 +142,15 @@ public final class StoreFiles {
 
     /** Returns the disk space that a flush and the running manual compactions need. */
     long neededBytes() {
-        return compactingBytes.get() + flushBytes() + MARGIN_BYTES;
+        return compactingBytes.get() + flushBytes() + marginBytes();
+    }
+
+    /**
+     * A Raft checkpoint keeps a compaction's inputs until a later entry arrives, so all but the smallest compactions
+     * must leave enough space to replicate.
+     */
+    private long marginBytes() {
+        return MARGIN_BYTES + Math.min(4 * compactingBytes.get(), MIN_FREE_BYTES + MARGIN_BYTES);
     }
 
     /** Whether the disk can take another batch and a flush, besides the output of compactions. Takes no lock. */
@@ -216,7 +224,7 @@ public final class StoreFiles {
                 return true;
             }));
             checkRoomToCompact(freeBytes - engine.compactionGuard().reservedBytes());
-            long keepFree = Math.clamp((freeBytes - neededBytes()) / 2, MARGIN_BYTES / 2, 4 * MIN_FREE_BYTES);
+            long keepFree = marginBytes() + Math.min((freeBytes - neededBytes()) / 2, 2 * MIN_FREE_BYTES);
             engine.compact(family, from, step.end(), () -> freeAfterFlush() < keepFree);
             return step.end();
         } finally {

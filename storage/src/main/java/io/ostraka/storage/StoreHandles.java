@@ -139,6 +139,8 @@ record StoreHandles(
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 .setAtomicFlush(true)
+                // A compaction would claim about 70 MB for each output file, however little it writes.
+                .setAllowFAllocate(false)
                 .setAllowConcurrentMemtableWrite(false)
                 .setWriteBufferManager(resources.writeBuffers())
                 .setMaxBackgroundJobs(limits.backgroundJobs())

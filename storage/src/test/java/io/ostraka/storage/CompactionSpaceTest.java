@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CompactionSpaceTest {
     @Test
     void onlyACompactionThatFitsRuns(@TempDir Path directory) {
-        long free = 10 << 20;
+        long free = 12 << 20;
         RecordStore records = new RecordStore(1);
         byte[] value = new byte[1 << 20];
         new Random(1).nextBytes(value);
@@ -47,7 +47,7 @@ class CompactionSpaceTest {
                     .isZero();
 
             engine.tuneCompaction(1L << 30);
-            assertThat(isPaused(engine)).isFalse();
+            assertThat(engine.compactionGuard().isPaused()).isFalse();
         }
     }
 
@@ -63,19 +63,15 @@ class CompactionSpaceTest {
             records.put(batch, RecordId.of(1), value);
             engine.write(batch);
             engine.flush();
+            // The output fits, but would leave too little to replicate.
+            assertThatThrownBy(() -> engine.files()
+                            .compactStep(Family.RECORDS, records.start(), records.end(), Long.MAX_VALUE, 20 << 20))
+                    .hasMessageContaining("free disk space");
             engine.tuneCompaction(free);
-            assertThat(isPaused(engine)).isFalse();
+            assertThat(engine.compactionGuard().isPaused()).isFalse();
 
             engine.files().compactStep(Family.RECORDS, records.start(), records.end(), Long.MAX_VALUE, free);
-            assertThat(isPaused(engine)).isTrue();
+            assertThat(engine.compactionGuard().isPaused()).isTrue();
         }
-    }
-
-    private static boolean isPaused(Engine engine) {
-        return engine.withStore(
-                "read the options",
-                store -> store.database()
-                        .getOptions(store.handle(Family.RECORDS))
-                        .disableAutoCompactions());
     }
 }
