@@ -20,7 +20,10 @@ class LargeArrayTimeoutTest {
             MongoDatabase database =
                     members.replicaSet(Kind.ALONE, root, 1).getFirst().client().getDatabase("d");
             database.getCollection("c").insertOne(new Document("a", values));
+            database.runCommand(Document.parse("{create: 'v', validator: {a: {$all: " + values + "}}}"));
             for (String template : List.of(
+                    "{insert: 'v', documents: [{a: VALUES}]}",
+                    "{findAndModify: 'v', update: {a: VALUES}, upsert: true}",
                     "{find: 'c', filter: {a: {$all: VALUES}}}",
                     "{find: 'c', filter: {$jsonSchema: {properties: {a: {items: {enum: VALUES}}}}}}",
                     "{findAndModify: 'c', update: {$pullAll: {a: VALUES}}}",

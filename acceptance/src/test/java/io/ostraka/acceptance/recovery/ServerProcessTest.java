@@ -33,7 +33,6 @@ class ServerProcessTest {
     @TempDir
     Path root;
 
-    /** A validator never yields its carrier thread. */
     @ParameterizedTest
     @CsvSource({"find, 20", "insert, 5"})
     void otherClientsAreServedWhileEndlessOperationsRun(String command, int count) throws IOException {

@@ -207,7 +207,7 @@ final class EditBatch {
             }
             RawDocument document =
                     parts.prepare(collection, statement.upsert().get().get());
-            parts.validators().check(collection, document);
+            parts.validators().check(collection, document, operation);
             return new Step(
                     edit, new EditOutcome(document), term.nextRecord(collection), null, image(collection, document));
         }
@@ -216,7 +216,7 @@ final class EditBatch {
         boolean modifies = edit.modifies(before, after);
         if (modifies && after.isPresent()) {
             EditGroup.checkSize(after.get());
-            parts.validators().check(collection, before, after.get());
+            parts.validators().check(collection, before, after.get(), operation);
         }
         return new Step(
                 edit,

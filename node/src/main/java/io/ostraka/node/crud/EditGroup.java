@@ -248,7 +248,7 @@ final class EditGroup implements WaitingEdits.Candidate {
                 return Optional.empty();
             }
             checkSize(after.get());
-            parts.validators().check(collection, pending, after.get());
+            parts.validators().check(collection, pending, after.get(), operation);
             Edited evaluated = new Edited(
                     id,
                     pending,
@@ -314,7 +314,7 @@ final class EditGroup implements WaitingEdits.Candidate {
         lastBefore = Optional.of(before);
         lastAfter = after;
         if (edit.modifies(before, after)) {
-            after.ifPresent(document -> parts.validators().check(collection, before, document));
+            after.ifPresent(document -> parts.validators().check(collection, before, document, operation));
             edited.add(new Edited(
                     id,
                     before,

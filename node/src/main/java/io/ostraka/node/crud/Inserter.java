@@ -292,7 +292,7 @@ public final class Inserter {
                 try {
                     RawDocument document = parts.prepare(collection, documents.get(index));
                     checkFits(collection, document);
-                    parts.validators().check(collection, document);
+                    parts.validators().check(collection, document, operation);
                     group.add(new Ready(
                             index,
                             document,
@@ -300,6 +300,7 @@ public final class Inserter {
                             DocumentOwnership.shardKey(collection, document)));
                     bytes += document.size();
                 } catch (CommandException refused) {
+                    operation.checkAlive(); // An interrupted validator fails the command, not the document.
                     errors.add(new WriteError(index, refused));
                     if (ordered) {
                         stopped = true;

@@ -103,7 +103,7 @@ public final class TransactionWriter {
 
     private RawDocument insert(CollectionEntry collection, RawDocument given) {
         RawDocument document = parts.prepare(collection, given).compact();
-        parts.validators().check(collection, document);
+        parts.validators().check(collection, document, operation);
         List<DocumentKeys> keys = parts.indexer().keys(collection, document);
         Optional<byte[]> shardKey = DocumentOwnership.shardKey(collection, document);
         RecordId id = transaction.term().nextRecord(collection);
@@ -306,7 +306,7 @@ public final class TransactionWriter {
         if (!relocates(entry, document)) {
             return new EditOutcome(insert(entry, document));
         }
-        parts.validators().check(entry, document);
+        parts.validators().check(entry, document, operation);
         transaction.relocate(document);
         return new EditOutcome(document);
     }
@@ -399,7 +399,7 @@ public final class TransactionWriter {
         if (after.size() > NewDocument.MAX_BYTES) {
             throw UPDATED_TOO_LARGE.because("Resulting document after update is larger than %d", NewDocument.MAX_BYTES);
         }
-        parts.validators().check(collection, before, after);
+        parts.validators().check(collection, before, after, operation);
         Optional<byte[]> keyBefore = DocumentOwnership.shardKey(collection, before);
         Optional<byte[]> keyAfter = DocumentOwnership.shardKey(collection, after);
         if (keyBefore.isEmpty() || keyAfter.isEmpty() || Arrays.equals(keyBefore.get(), keyAfter.get())) {

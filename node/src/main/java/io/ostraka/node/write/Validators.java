@@ -7,6 +7,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.DocumentTest;
@@ -33,6 +34,9 @@ import org.slf4j.LoggerFactory;
 public final class Validators {
     private static final Logger LOG = LoggerFactory.getLogger(Validators.class);
 
+    /** The operation being validated. Compiled validators are shared, so they cannot hold it. */
+    private static final ScopedValue<Operation> CALLER = ScopedValue.newInstance();
+
     /** Lets everything through. */
     static final Validators NONE = new Validators(false, () -> {
         throw new IllegalStateException("nobody is asked");
@@ -52,7 +56,7 @@ public final class Validators {
 
     /** @param contexts what a validator may know of the moment */
     public static Validators in(Supplier<RunContext> contexts) {
-        return new Validators(true, contexts);
+        return new Validators(true, () -> contexts.get().with(() -> CALLER.get().checkAlive()));
     }
 
     /**
@@ -60,13 +64,15 @@ public final class Validators {
      *
      * @throws CommandException 121 DocumentValidationFailure, with what is wrong in {@code errInfo}
      */
-    public void check(CollectionEntry collection, RawDocument document) {
+    public void check(CollectionEntry collection, RawDocument document, Operation operation) {
         checkTime(collection, document);
         if (isAsked(collection)) {
-            Compiled validator = compiled(collection);
-            if (!matches(validator, document)) {
-                refuse(collection, validator, document);
-            }
+            ScopedValue.where(CALLER, operation).run(() -> {
+                Compiled validator = compiled(collection);
+                if (!matches(validator, document)) {
+                    refuse(collection, validator, document);
+                }
+            });
         }
     }
 
@@ -75,14 +81,16 @@ public final class Validators {
      *
      * @throws CommandException 121 DocumentValidationFailure, with what is wrong in {@code errInfo}
      */
-    public void check(CollectionEntry collection, RawDocument before, RawDocument after) {
+    public void check(CollectionEntry collection, RawDocument before, RawDocument after, Operation operation) {
         checkTime(collection, after);
         if (isAsked(collection)) {
-            Compiled validator = compiled(collection);
-            boolean excused = is(collection, "validationLevel", "moderate") && !matches(validator, before);
-            if (!excused && !matches(validator, after)) {
-                refuse(collection, validator, after);
-            }
+            ScopedValue.where(CALLER, operation).run(() -> {
+                Compiled validator = compiled(collection);
+                boolean excused = is(collection, "validationLevel", "moderate") && !matches(validator, before);
+                if (!excused && !matches(validator, after)) {
+                    refuse(collection, validator, after);
+                }
+            });
         }
     }
 
