@@ -17,7 +17,6 @@
   </licenses>
 
   <modules>
-    <module>desugar</module>
     <module>core</module>
     <module>query</module>
     <module>wire</module>
@@ -66,8 +65,6 @@
     <jmh.version>1.37</jmh.version>
     <errorprone.version>2.52.0</errorprone.version>
     <palantir.version>2.103.0</palantir.version>
-    <!-- Modules that run the desugar step (decision 35) package its output instead. -->
-    <jar.classes>${project.build.outputDirectory}</jar.classes>
     <!-- -Dquick leaves out the checks of style and licence, for the loop between edit and test. -->
     <test.memory>-Xmx1g</test.memory>
     <!-- Short tests end before the optimizing compiler pays off. -->
@@ -123,28 +120,6 @@
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
-          <configuration><classesDirectory>${jar.classes}</classesDirectory></configuration>
-        </plugin>
-        <plugin>
-          <groupId>org.codehaus.mojo</groupId>
-          <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
-          <dependencies>
-            <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-desugar</artifactId><version>${project.version}</version></dependency>
-          </dependencies>
-          <executions>
-            <execution>
-              <id>desugar</id>
-              <phase>prepare-package</phase>
-              <goals><goal>java</goal></goals>
-              <configuration>
-                <mainClass>io.ostraka.desugar.Desugar</mainClass>
-                <includePluginDependencies>true</includePluginDependencies>
-                <classpathScope>compile</classpathScope>
-                <arguments><argument>${project.build.outputDirectory}</argument><argument>${jar.classes}</argument></arguments>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
         <plugin>

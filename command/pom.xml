@@ -5,16 +5,8 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>ostraka-command</artifactId>
-  <properties>
-    <jar.classes>${project.build.directory}/desugared</jar.classes>
-  </properties>
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-wire</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId></plugin>
-    </plugins>
-  </build>
 </project>

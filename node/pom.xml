@@ -6,7 +6,6 @@
   <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>ostraka-node</artifactId>
   <properties>
-    <jar.classes>${project.build.directory}/desugared</jar.classes>
     <forkCount>${test.forks}</forkCount>
   </properties>
   <dependencies>
@@ -17,9 +16,4 @@
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-replication</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId></plugin>
-    </plugins>
-  </build>
 </project>

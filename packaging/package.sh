@@ -52,9 +52,9 @@ add_runtime() {
 
 # The training run is also a test of the runtime. Machine code is left out of the cache: it is specific to the CPU.
 add_startup_cache() {
-  "$stage/runtime/bin/java" "@$stage/conf/jvm-required.options" "@$stage/conf/jvm.options" "@$stage/conf/jvm-training.options" \
+  "$stage/runtime/bin/java" "@$stage/conf/jvm-required.options" "@$stage/conf/jvm.options" \
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching -XX:AOTCacheOutput="$stage/lib/ostraka.aot" \
-    -cp "$stage/lib/ostraka.jar" io.ostraka.server.cli.Main train --precompile "$stage/lib" < /dev/null > "$target/training.log" 2>&1 ||
+    -cp "$stage/lib/ostraka.jar" io.ostraka.server.cli.Main train < /dev/null > "$target/training.log" 2>&1 ||
     { cat "$target/training.log" >&2; return 1; }
 }
 

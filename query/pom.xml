@@ -6,7 +6,6 @@
   <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>ostraka-query</artifactId>
   <properties>
-    <jar.classes>${project.build.directory}/desugared</jar.classes>
     <!-- Property tests are CPU-bound and need the optimizing compiler. -->
     <test.jit>4</test.jit>
   </properties>
@@ -26,9 +25,4 @@
     </dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId></plugin>
-    </plugins>
-  </build>
 </project>

@@ -5,17 +5,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>ostraka-router</artifactId>
-  <properties>
-    <jar.classes>${project.build.directory}/desugared</jar.classes>
-  </properties>
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-command</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-query</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId></plugin>
-    </plugins>
-  </build>
 </project>

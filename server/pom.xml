@@ -6,7 +6,6 @@
   <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>ostraka-server</artifactId>
   <properties>
-    <jar.classes>${project.build.directory}/desugared</jar.classes>
     <!-- The launcher says which commit it builds. -->
     <ostraka.git>unknown</ostraka.git>
   </properties>
@@ -26,7 +25,6 @@
       <resource><directory>src/main/filtered</directory><filtering>true</filtering></resource>
     </resources>
     <plugins>
-      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId></plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

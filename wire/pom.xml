@@ -5,9 +5,6 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>0.1.0-SNAPSHOT</version></parent>
   <artifactId>ostraka-wire</artifactId>
-  <properties>
-    <jar.classes>${project.build.directory}/desugared</jar.classes>
-  </properties>
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
@@ -15,9 +12,4 @@
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId></plugin>
-    </plugins>
-  </build>
 </project>

@@ -118,9 +118,7 @@ public final class RoleBasedAccess implements AccessControl {
         Login login = Login.of(sender);
         RawDocument body = fields.body();
         Client client = sender;
-        if (enforced && login.isApproved(command, fields)) {
-            client = sender.as(login.user(), RequestPermit.ofCollection(command, fields));
-        } else if (enforced) {
+        if (enforced) {
             Authorizer.Authorized authorized = authorize(command, fields, sender, login);
             body = authorized.body();
             client = sender.as(login.user(), authorized.permit());
@@ -192,14 +190,11 @@ public final class RoleBasedAccess implements AccessControl {
             if (!hadUsers) {
                 hadUsers = true;
             }
-            Authorizer.Authorized authorized = authorizer.authorize(
+            return authorizer.authorize(
                     command,
                     fields,
                     new Caller(login.user(), account.get(), command.name(), fields.database(), new RequestPermit()));
-            if (authorizer.dependsOnlyOnCollection(command)) {
-                login.approve(account.get(), command, fields);
-            }
-            return authorized;
+
         } catch (BsonInvalidOperationException wrong) {
             throw ErrorCode.TYPE_MISMATCH.because(
                     "A value in the command '%s' is missing or has the wrong type: %s",

@@ -39,7 +39,6 @@ class StructureTest {
 
     @TestFactory
     Stream<DynamicTest> rules() {
-        // The jars hold desugared classes, in which ArchUnit cannot tell whose code a lambda is.
         JavaClasses classes = new ClassFileImporter()
                 .importPaths(Stream.of(CHECKED.split(" "))
                         .map(module -> Path.of("..", module, "target", "classes"))

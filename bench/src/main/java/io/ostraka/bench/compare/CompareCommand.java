@@ -32,9 +32,7 @@ public final class CompareCommand {
         }
         try (ProcessCluster ostraka = new ProcessCluster(Optional.empty());
                 ProcessCluster mongodb = new ProcessCluster(Optional.of(Path.of(arguments.getFirst())))) {
-            if (!benchmark.equals("contention")) {
-                ostraka.precompile();
-            }
+
             Deployment ours = Deployment.start(ostraka, shape);
             Deployment theirs = Deployment.start(mongodb, shape);
             for (int size : sizes) {

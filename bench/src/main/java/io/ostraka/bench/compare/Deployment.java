@@ -28,7 +28,7 @@ record Deployment(ProcessCluster processes, MongoClient client, boolean sharded)
         Deployment deployment = new Deployment(processes, client, shape.equals("shards"));
         deployment.reset();
         long ready = System.nanoTime();
-        // Ostraka precompiles after it starts, which would slow both sides.
+
         processes.awaitIdle();
         System.out.printf(
                 Locale.ROOT,

@@ -27,18 +27,11 @@ public final class ProcessCluster implements AutoCloseable {
     private final List<MongoClient> clients = new ArrayList<>();
     private final List<MongoClient> shardMembers = new ArrayList<>();
 
-    private boolean precompiles;
-
     /** Uses a directory with {@code mongod} and {@code mongos}, an {@code ostraka} launcher, or else this build. */
     public ProcessCluster(Optional<Path> installation) throws IOException {
         this.installation = installation;
         // The driver logs every command by default, which would dominate the measurements.
         ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("ROOT")).setLevel(ch.qos.logback.classic.Level.OFF);
-    }
-
-    /** Makes Ostraka's processes precompile, as under systemd, unless the environment says otherwise. */
-    public void precompile() {
-        precompiles = true;
     }
 
     /** Starts the processes and returns a client of the router. */
@@ -135,9 +128,7 @@ public final class ProcessCluster implements AutoCloseable {
         command.addAll(List.of("--port", Integer.toString(port), "--bind_ip", "127.0.0.1"));
         command.addAll(options);
         ProcessBuilder builder = new ProcessBuilder(command);
-        if (precompiles) {
-            builder.environment().putIfAbsent("OSTRAKA_PRECOMPILE", "true");
-        }
+
         processes.add(builder.redirectErrorStream(true)
                 .redirectOutput(directory.resolve(port + ".log").toFile())
                 .start());

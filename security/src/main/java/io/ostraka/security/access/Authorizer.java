@@ -115,11 +115,6 @@ public final class Authorizer {
         return new Authorized(fields.body(), caller.permit());
     }
 
-    /** Whether the privilege that a command needs follows from its collection alone. */
-    public boolean dependsOnlyOnCollection(Command<?> command) {
-        return command.needs().scope() == CommandRequirements.Scope.COLLECTION && !rules.containsKey(command.name());
-    }
-
     private static void checkDeclared(CommandRequirements needs, Fields fields, Caller caller) {
         switch (needs.scope()) {
             case NONE, AUTHENTICATED -> {}

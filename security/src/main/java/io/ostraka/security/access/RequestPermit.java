@@ -1,7 +1,5 @@
 package io.ostraka.security.access;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Permit;
@@ -24,13 +22,6 @@ public final class RequestPermit implements Permit {
     private final Set<Privileges.Grant> required = new HashSet<>(2);
     private final Set<Resource> reachable = new HashSet<>(2);
     private volatile Optional<UnaryOperator<Stream<RawDocument>>> restriction = Optional.empty();
-
-    /** Returns the permit of a command whose declared action on its collection is already approved. */
-    public static RequestPermit ofCollection(Command<?> command, Fields fields) {
-        RequestPermit permit = new RequestPermit();
-        permit.add(command.needs().action(), DataRules.collection(fields));
-        return permit;
-    }
 
     synchronized void add(String action, Resource resource) {
         required.add(new Privileges.Grant(action, resource));

@@ -1,7 +1,5 @@
 package io.ostraka.security.login;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Connection;
 import io.ostraka.core.operation.User;
@@ -19,15 +17,12 @@ public final class Login {
     record Conversation(
             ScramExchange exchange, QualifiedName user, BsonDocument credential, boolean skipEmptyExchange) {}
 
-    private record Approval(Account account, Command<?> command, String database, String collection) {}
-
     Optional<Conversation> conversation = Optional.empty();
     boolean expectsEmptyMessage;
     private final Connection connection;
     private AccountCache.@Nullable Entry entry;
     private @Nullable Account checked;
     private User user = User.NOBODY;
-    private @Nullable Approval approval;
 
     private Login(Connection connection) {
         this.connection = connection;
@@ -52,24 +47,6 @@ public final class Login {
             logOut();
         }
         return current;
-    }
-
-    /** Remembers that an account may run a command on a collection, whatever its other arguments. */
-    public void approve(Account account, Command<?> command, Fields fields) {
-        approval = new Approval(account, command, fields.database(), fields.collection());
-    }
-
-    /** Whether the last approval covers a request. It ends when the account is reloaded. */
-    @SuppressWarnings("ReferenceEquality")
-    public boolean isApproved(Command<?> command, Fields fields) {
-        return approval != null
-                && approval.command() == command
-                && entry != null
-                && approval.account() == checked
-                && entry.current().orElse(null) == checked
-                && !fields.hasInternalField()
-                && approval.database().equals(fields.database())
-                && approval.collection().equals(fields.collection());
     }
 
     public User user() {

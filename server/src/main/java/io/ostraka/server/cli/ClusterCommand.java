@@ -181,7 +181,6 @@ final class ClusterCommand {
                             : null) {
                 console.out()
                         .println(greeting(cluster, endpoint == null ? "" : "Web console    " + endpoint.url() + "\n"));
-                HeapTrimmer.start();
                 console.awaitStop();
                 console.out().println("Stopping ...");
             }

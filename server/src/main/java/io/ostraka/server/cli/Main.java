@@ -64,7 +64,7 @@ public final class Main {
                 FilePermissions.restrictNewFiles();
                 yield ClusterCommand.run(console, arguments, command.equals("demo"));
             }
-            case "train" -> Training.run(console, arguments); // for the launcher
+            case "train" -> Training.run(console); // for the launcher
             case "lab" -> runTool("io.ostraka.lab.cli.LabCommand", arguments);
             case "backup", "restore" ->
                 runTool(

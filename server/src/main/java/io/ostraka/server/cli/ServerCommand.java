@@ -111,7 +111,6 @@ final class ServerCommand {
             console.catchSignals(STOP_SECONDS);
             console.abortOnFatalErrors();
             console.onUserSignal(log::rotate);
-            Precompilation.start(console, settings);
             if (privateFiles && settings.role() != ServerSettings.Role.ROUTER) {
                 FilePermissions.restrictExisting(settings.dbpath());
             }
@@ -123,7 +122,6 @@ final class ServerCommand {
                     RunningServer.register(settings.dbpath());
                 }
                 Fork.tellReady(console);
-                HeapTrimmer.start();
                 console.awaitStop();
                 LOG.atInfo().addKeyValue("id", 23138).log("Shutting down");
             } finally {

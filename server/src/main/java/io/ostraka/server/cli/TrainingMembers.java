@@ -30,13 +30,11 @@ final class TrainingMembers implements AutoCloseable {
     }
 
     /** Starts and initiates a replica set, and returns its primary. */
-    String start(String name, int size, String... role) throws IOException {
+    String start(String name, int size) throws IOException {
         List<String> hosts = new ArrayList<>();
         for (int i = 0; i < size; i++) {
             Path folder = Files.createDirectory(directory.resolve("training-" + name + "-" + i));
-            List<String> options =
-                    new ArrayList<>(List.of("--port", "0", "--replSet", name, "--dbpath", folder.toString()));
-            options.addAll(List.of(role));
+            List<String> options = List.of("--port", "0", "--replSet", name, "--dbpath", folder.toString());
             ServerSettings settings =
                     ServerSettings.parse("mongod", options).settings().orElseThrow();
             members.add(ServerCommand.startMember(

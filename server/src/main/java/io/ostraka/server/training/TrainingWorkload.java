@@ -28,7 +28,7 @@ public final class TrainingWorkload {
     private static final int DIRECT_CLIENTS = 2;
     private static final int TRANSACTION_EVERY = 50;
     private static final int MAINTENANCE_EVERY = 200;
-    private static final int IDLE_MIGRATIONS = 30;
+
     private static final List<String> ROUTED = List.of("plain", "byId", "byId", "byAccount", "byAccount");
     private static final List<String> DIRECT = List.of("plain");
     private static final BsonDocument TRANSFER =
@@ -52,26 +52,6 @@ public final class TrainingWorkload {
         primaries.forEach(primary -> workload.start(primary, DIRECT, DIRECT_CLIENTS, proceed, clients));
         clients.forEach(CompletableFuture::join);
         return workload.errors;
-    }
-
-    /** Migrates a chunk of {@link #run} between idle shards, which use large, pipelined batches. Returns the errors. */
-    public static Map<String, String> runIdleMigrations(String router) throws IOException {
-        TrainingWorkload workload = new TrainingWorkload();
-        try (TrainingConnection connection = new TrainingConnection(router, new UUID(2, 2))) {
-            for (int turn = 0; turn < IDLE_MIGRATIONS; turn++) {
-                workload.migrate(connection, turn);
-            }
-        }
-        return workload.errors;
-    }
-
-    public static void addShard(String router, String shard) throws IOException {
-        try (TrainingConnection connection = new TrainingConnection(router, new UUID(2, 1))) {
-            RawDocument reply = connection.run(BsonDocument.parse("{addShard: '" + shard + "', $db: 'admin'}"));
-            if (reply.find("errmsg") != null) {
-                throw new IOException("Cannot add the training shard: " + reply);
-            }
-        }
     }
 
     /** Initiates a replica set and returns its primary. */
