@@ -216,21 +216,7 @@ public final class Router implements AutoCloseable {
         server.everySecond(analyzer::flush);
     }
 
-    /** Chooses a snapshot read's time. All reachable shards pin it, because the session's next read may need any. */
-    private BsonTimestamp snapshotTime(Operation operation) {
-        ReadTimes times = services.gather().times();
-        times.checkReadConcern(operation);
-        BsonTimestamp chosen = times.next();
-        RawDocument pin = new RetainSnapshotRequest(chosen).toRaw();
-        var _ = services.gather()
-                .ask(
-                        "admin",
-                        services.shards().known(operation).stream()
-                                .map(shard -> ShardRequest.read(shard, pin))
-                                .toList(),
-                        operation);
-        return chosen;
-    }
+private BsonTimestamp snapshotTime(Operation operation) { ReadTimes times = services.gather().times(); times.checkReadConcern(operation); return times.next(); }
 
     private ClusterServices services(Parts parts, RouterTime time) {
         ConfigServers config = new ConfigServers(client, parts.config());

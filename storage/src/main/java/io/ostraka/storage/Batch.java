@@ -1,5 +1,8 @@
 package io.ostraka.storage;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.HashMap;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -38,6 +41,11 @@ public final class Batch implements AutoCloseable {
     private final Map<Family, List<Write>> writes = new EnumMap<>(Family.class);
     private long bytes = HEADER_BYTES;
     private int count;
+
+/** The last write of each key, for the families that {@link #get} has read. */
+private final Map<Family, Map<StoredKey, Write>> latest = new EnumMap<>(Family.class);
+
+
     private boolean deletesRanges;
 
     Batch() {}
@@ -60,7 +68,19 @@ public final class Batch implements AutoCloseable {
         add(family, new Write(Kind.DELETE_RANGE, from, to, 0, to.length));
     }
 
-    private void add(Family family, Write write) {
+    /** Returns the value that a key has once the puts and deletes so far are applied to a snapshot. Ignores range deletions. */
+public byte @Nullable [] get(ReadView snapshot, Family family, byte[] key) {
+if (latest.putIfAbsent(family, new HashMap<>()) == null) { writes(family).forEach(write -> index(family, write)); }
+Write write = Objects.requireNonNull(latest.get(family)).get(new StoredKey(key));
+if (write == null) { return snapshot.get(family, key); }
+return write.kind() == Kind.PUT ? Arrays.copyOfRange(write.value(), write.offset(), write.offset() + write.size()) : null; }
+
+private void index(Family family, Write write) { Map<StoredKey, Write> byKey = latest.get(family);
+if (byKey != null && write.kind() != Kind.DELETE_RANGE) { byKey.put(new StoredKey(write.key()), write); } }
+
+public boolean isEmpty() { return count == 0; }
+
+private void add(Family family, Write write) { index(family, write);
         writes.computeIfAbsent(family, _ -> new ArrayList<>()).add(write);
         bytes += 2 + sliceBytes(write.key().length) + (write.kind() == Kind.DELETE ? 0 : sliceBytes(write.size()));
         count++;
@@ -151,6 +171,6 @@ public final class Batch implements AutoCloseable {
 
     @Override
     public void close() {
-        writes.clear();
+        writes.clear(); latest.clear();
     }
 }

@@ -1,5 +1,7 @@
 package io.ostraka.storage;
 
+import org.rocksdb.WriteOptions;
+import java.util.stream.Stream;
 import io.ostraka.core.file.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,8 +25,8 @@ import org.rocksdb.RocksDBException;
 public final class CheckpointTrimmer {
     private CheckpointTrimmer() {}
 
-    /** Drops a family with its files. Opening the checkpoint as a store creates it again, empty. */
-    public static void drop(Path checkpoint, Family dropped) throws IOException {
+    /** Removes the undo records, and the oplog unless it is needed. Opening the store creates that family again, empty. */
+public static void trim(Path checkpoint, boolean keepOplog) throws IOException {
         try (DBOptions options = new DBOptions()
                         .setMaxOpenFiles(32)
                         .setSkipStatsUpdateOnDbOpen(true)
@@ -35,14 +37,11 @@ public final class CheckpointTrimmer {
                         .setTableFormatConfig(
                                 new BlockBasedTableConfig().setFormatVersion(StoreHandles.TABLE_FORMAT))) {
             List<ColumnFamilyDescriptor> families = new ArrayList<>();
-            families.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, tables));
-            EnumSet.complementOf(EnumSet.of(dropped))
-                    .forEach(kept -> families.add(new ColumnFamilyDescriptor(kept.label(), tables)));
-            families.add(new ColumnFamilyDescriptor(dropped.label(), tables));
+            Stream.of(Family.UNDO, Family.META, Family.RECORDS, Family.INDEX, Family.OPLOG).forEach(family -> families.add(new ColumnFamilyDescriptor(family.label(), tables)));
             List<ColumnFamilyHandle> handles = new ArrayList<>();
             try (RocksDB database = RocksDB.open(options, checkpoint.toString(), families, handles)) {
                 try {
-                    database.dropColumnFamily(handles.getLast());
+                    clear(database, handles.getFirst()); if (!keepOplog) { database.dropColumnFamily(handles.getLast()); }
                 } finally {
                     handles.forEach(ColumnFamilyHandle::close);
                 }
@@ -55,4 +54,11 @@ public final class CheckpointTrimmer {
             Files.delete(file);
         }
     }
+
+/** RocksDB cannot drop its default family, and deletes files unread only below level 0. */
+private static void clear(RocksDB database, ColumnFamilyHandle undo) throws RocksDBException {
+byte[] from = Keys.ofInt(0); byte[] to = Keys.ofInt(-1);
+database.deleteFilesInRanges(undo, List.of(from, to), false);
+try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true)) { database.deleteRange(undo, unlogged, from, to); }
+database.compactRange(undo); }
 }

@@ -140,7 +140,7 @@ public final class DataFolder implements AutoCloseable {
             throw new FolderRefused(store.resolve("CURRENT") + " is missing. Restore a backup, or empty " + path
                     + " to start without data.");
         }
-        Engine engine = Engine.open(store, resources, Engine.Journal.SYNCED);
+        Engine engine = Engine.open(store, resources);
         try {
             if (!created) {
                 Durable.sync(path);

@@ -7,7 +7,9 @@ public enum Family {
     META("meta"),
     RECORDS("records"),
     INDEX("index"),
-    OPLOG("oplog");
+    OPLOG("oplog"),
+/** Uses RocksDB's default family, so that earlier releases can open the store and its checkpoints. */
+UNDO("default");
 
     private final String label;
 
@@ -18,4 +20,7 @@ public enum Family {
     byte[] label() {
         return label.getBytes(StandardCharsets.UTF_8);
     }
+
+/** Identifies this family in undo records. */
+public byte tag() { return (byte) label.charAt(0); }
 }

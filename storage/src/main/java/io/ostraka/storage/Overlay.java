@@ -1,5 +1,7 @@
 package io.ostraka.storage;
 
+import org.jspecify.annotations.Nullable;
+import org.jspecify.annotations.NullMarked;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
@@ -8,38 +10,31 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Rows put and deleted that are not in the database yet, laid over a {@link ReadView}: what a transaction has written so
- * far. One thread writes at a time; walks that are open meanwhile see what is written later or not. The caller bounds it.
+ * Uncommitted records and index entries, which {@link ReadView#under} shows. One thread writes at a time. The caller bounds
+ * its size.
  */
-public final class Overlay {
-    private final Map<Family, ConcurrentSkipListMap<byte[], Optional<byte[]>>> families = new EnumMap<>(Family.class);
+@NullMarked
+public final class Overlay implements Layer {
+private final NavigableMap<byte[], Optional<byte[]>> records = new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
+private final NavigableMap<byte[], Optional<byte[]>> entries = new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
 
-    public Overlay() {
-        for (Family family : Family.values()) {
-            families.put(family, new ConcurrentSkipListMap<>(Arrays::compareUnsigned));
-        }
-    }
+public void put(Family family, byte[] key, byte[] value) { of(family).put(key, Optional.of(value)); }
 
-    public void put(Family family, byte[] key, byte[] value) {
-        of(family).put(key, Optional.of(value));
-    }
+public void delete(Family family, byte[] key) { of(family).put(key, Optional.empty()); }
 
-    public void delete(Family family, byte[] key) {
-        of(family).put(key, Optional.empty());
-    }
+@Override
+public boolean covers(Family family, byte[] key) { return family == Family.RECORDS || family == Family.INDEX; }
 
-    /** The value written, empty where the row was deleted; null where nothing is known of the key here. */
-    @SuppressWarnings("OptionalAssignedToNull") // three answers, of which "ask the database" is the usual one
-    Optional<byte[]> get(Family family, byte[] key) {
-        return of(family).get(key);
-    }
+@Override
+public byte @Nullable [] get(Family family, byte[] key, Below below) {
+Optional<byte[]> written = of(family).get(key);
+return written == null ? below.value() : written.orElse(null); }
 
-    /** What is laid over a range of keys. */
-    NavigableMap<byte[], Optional<byte[]>> range(Family family, byte[] from, byte[] to) {
-        return of(family).subMap(from, true, to, false);
-    }
+@Override
+public KeyCursor keys(Family family, byte[] from, byte[] to) {
+NavigableMap<byte[], Optional<byte[]>> range = of(family).subMap(from, true, to, false);
+return (key, inclusive, backwards) -> {
+NavigableMap<byte[], Optional<byte[]>> directed = backwards ? range.descendingMap() : range;
+return inclusive ? directed.ceilingKey(key) : directed.higherKey(key); }; }
 
-    private ConcurrentSkipListMap<byte[], Optional<byte[]>> of(Family family) {
-        return families.get(family);
-    }
-}
+private NavigableMap<byte[], Optional<byte[]>> of(Family family) { return family == Family.RECORDS ? records : entries; } }

@@ -36,7 +36,7 @@ final class ReadAhead implements AutoCloseable {
     private final Deque<Segment> ahead = new ConcurrentLinkedDeque<>();
 
     /** Iterators that no segment is using. A reused one keeps its blocks of the table files that it has passed. */
-    private final Deque<Rows> iterators = new ConcurrentLinkedDeque<>();
+    private final Deque<SnapshotRows> iterators = new ConcurrentLinkedDeque<>();
 
     private volatile @Nullable Segment current;
     private volatile long usedAt = Clock.SYSTEM.nanos();
@@ -129,7 +129,7 @@ final class ReadAhead implements AutoCloseable {
     }
 
     private void closeIterators() {
-        for (Rows rows = iterators.poll(); rows != null; rows = iterators.poll()) {
+        for (SnapshotRows rows = iterators.poll(); rows != null; rows = iterators.poll()) {
             rows.close();
         }
     }
@@ -162,9 +162,9 @@ final class ReadAhead implements AutoCloseable {
             if (claimed.getAndSet(true)) {
                 return;
             }
-            Rows rows = iterators.poll();
+            SnapshotRows rows = iterators.poll();
             try {
-                rows = rows != null ? rows : view.sequentialRows(Family.RECORDS, store.start(), store.end());
+                rows = rows != null ? rows : view.sequentialStoredRows(Family.RECORDS, store.start(), store.end());
                 read(rows);
             } catch (RuntimeException repeatedByTheCaller) {
                 resumeAt = 0;
@@ -179,7 +179,7 @@ final class ReadAhead implements AutoCloseable {
             }
         }
 
-        private void read(Rows rows) {
+        private void read(SnapshotRows rows) {
             for (boolean found = rows.seek(store.key(RecordId.of(from))); found; found = rows.next()) {
                 long number = Keys.getLong(rows.key(), Integer.BYTES);
                 if (number >= to || bytes >= MAX_SEGMENT_BYTES) {

@@ -1,5 +1,7 @@
 package io.ostraka.storage;
 
+import java.util.List;
+import java.util.ArrayList;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.error.CommandException;
 import java.util.Map;
@@ -23,55 +25,47 @@ public final class ReadView implements AutoCloseable {
     private final RocksDB database;
     private final Snapshot snapshot;
     private final ReadOptions options;
-    private final Overlay overlay;
+    
+/** From the lowest to the highest. */
+private final List<Layer> layers;
     /** That whose snapshot this looks at: mostly this one. */
     private final ReadView base;
 
     private final long sequence;
     /** Rows in use, and where what they walk with is kept afterwards. */
-    private final Map<Rows, Optional<IdleWalks.Place>> open = new ConcurrentHashMap<>();
+    private final Map<SnapshotRows, Optional<IdleWalks.Place>> open = new ConcurrentHashMap<>();
 
     private final StoreHandles handles;
     private volatile boolean closed;
 
-    /** @param overlay laid over what is read; null for none */
-    ReadView(Engine engine, StoreHandles handles, Overlay overlay) {
-        this.engine = engine;
-        this.handles = handles;
-        this.database = handles.database();
-        this.overlay = overlay;
+    ReadView(Engine engine, StoreHandles handles) { this.engine = engine; this.handles = handles; this.database = handles.database(); layers = List.of();
         base = this;
         snapshot = database.getSnapshot();
         sequence = snapshot.getSequenceNumber();
         options = new ReadOptions().setSnapshot(snapshot);
     }
 
-    private ReadView(ReadView base, Overlay overlay) {
+    private ReadView(ReadView base, List<Layer> layers) {
         this.engine = base.engine;
         this.database = base.database;
         this.handles = base.handles;
-        this.overlay = overlay;
+        this.layers = layers;
         this.base = base;
         snapshot = base.snapshot;
         sequence = base.sequence;
         options = base.options;
     }
 
-    /** The same moment with rows laid over it. It lives as long as this one, and closing it does nothing. */
-    public ReadView under(Overlay laid) {
-        Check.that(overlay == null, "rows are laid over what is stored");
-        return new ReadView(this, laid);
-    }
+/** Adds a layer. The result lives as long as this view, and closing it does nothing. */
+public ReadView under(Layer top) { List<Layer> all = new ArrayList<>(layers); all.add(top); return new ReadView(base, all); }
 
     /** The value of a key, or null. */
     public byte[] get(Family family, byte[] key) {
-        if (overlay != null) {
-            Optional<byte[]> laid = overlay.get(family, key);
-            if (laid != null) {
-                base.check();
-                return laid.orElse(null);
-            }
-        }
+        return get(family, key, layers.size()); }
+
+private byte[] get(Family family, byte[] key, int depth) {
+if (depth > 0) { base.check(); Layer layer = layers.get(depth - 1);
+return layer.covers(family, key) ? layer.get(family, key, () -> get(family, key, depth - 1)) : get(family, key, depth - 1); }
         if (!RecordCache.covers(family, key)) {
             return stored(family, key);
         }
@@ -89,7 +83,7 @@ public final class ReadView implements AutoCloseable {
     /** Returns a block's version, or empty if the block may differ from the newest snapshot's. */
     public Optional<BlockVersion> blockVersion(int ident, long block) {
         return Optional.of(cache().blockVersion(ident, block))
-                .filter(version -> overlay == null && version.sequence() <= sequence);
+                .filter(version -> !isLayered(ident) && version.sequence() <= sequence);
     }
 
     RecordCache cache() {
@@ -106,9 +100,16 @@ public final class ReadView implements AutoCloseable {
         }
     }
 
-    public boolean hasOverlay() {
-        return overlay != null;
-    }
+/** Whether a collection may differ from the stored one, so that caches do not apply. */
+public boolean isLayered(int ident) { return !layers.isEmpty() && layers.stream().anyMatch(layer -> layer.covers(Family.RECORDS, Keys.ofInt(ident))); }
+
+private Rows layered(Rows stored, Family family, byte[] from, byte[] to) {
+Rows rows = stored;
+for (Layer layer : layers) { if (layer.covers(family, from)) { rows = new MergedRows(rows, layer, family, from, to); } }
+return rows; }
+
+/** Like {@link #sequentialRows}, for a collection that is not {@linkplain #isLayered layered}. */
+SnapshotRows sequentialStoredRows(Family family, byte[] from, byte[] to) { return base.walk(family, from, to, true); }
 
     void checkOpen() {
         base.check();
@@ -138,37 +139,37 @@ public final class ReadView implements AutoCloseable {
 
     /** The rows of a range of keys, before the first; {@code to} is not in it. Closed by this view at the latest. */
     public Rows rows(Family family, byte[] from, byte[] to) {
-        return base.walk(family, from, to, overlay, false);
+        return layered(base.walk(family, from, to, false), family, from, to);
     }
 
     /** Like {@link #rows}, for a long scan that should not displace cached blocks. */
     Rows sequentialRows(Family family, byte[] from, byte[] to) {
-        return base.walk(family, from, to, overlay, true);
+        return layered(base.walk(family, from, to, true), family, from, to);
     }
 
-    private synchronized Rows walk(Family family, byte[] from, byte[] to, Overlay laidOver, boolean sequential) {
+    private synchronized SnapshotRows walk(Family family, byte[] from, byte[] to, boolean sequential) {
         check();
         Supplier<Walk> opener = () -> Walk.below(database, engine.handle(family), to, snapshot, sequential);
-        Rows rows = new Rows(this, family, from, to, laidOver, opener);
+        SnapshotRows rows = new SnapshotRows(this, family, from, to,  opener);
         open.put(rows, ONCE);
         return rows;
     }
 
     /**
-     * The rows whose keys begin with a number, to {@link Rows#find} some of them: what others have looked with is used again.
+     * The rows whose keys begin with a number, to {@link Rows#seekRange} some of them: what others have looked with is used again.
      */
     Rows near(Family family, int number) {
-        return base.again(new IdleWalks.Place(family, number), overlay);
+        return layered(base.again(new IdleWalks.Place(family, number)), family, Keys.ofInt(number), Keys.ofInt(number + 1));
     }
 
-    private synchronized Rows again(IdleWalks.Place place, Overlay laidOver) {
+    private synchronized SnapshotRows again(IdleWalks.Place place) {
         check();
-        Rows rows = new Rows(
+        SnapshotRows rows = new SnapshotRows(
                 this,
                 place.family(),
                 Keys.ofInt(place.number()),
                 Keys.ofInt(place.number() + 1),
-                laidOver,
+                
                 () -> pooled(place));
         open.put(rows, Optional.of(place));
         return rows;
@@ -189,7 +190,7 @@ public final class ReadView implements AutoCloseable {
     }
 
     /** What it walked with is closed, or kept for the next. Only then it is forgotten: who closes the database waits for it. */
-    void closed(Rows rows, Walk walk) {
+    void closed(SnapshotRows rows, Walk walk) {
         open.getOrDefault(rows, ONCE)
                 .filter(_ -> walk.iterator().isOwningHandle())
                 .ifPresentOrElse(place -> engine.idle().give(place, walk), walk::close);
@@ -203,7 +204,7 @@ public final class ReadView implements AutoCloseable {
 
     int releaseIdleIterators() {
         int count = 0;
-        for (Rows rows : open.keySet()) {
+        for (SnapshotRows rows : open.keySet()) {
             count += rows.releaseIfIdle() ? 1 : 0;
         }
         return count;

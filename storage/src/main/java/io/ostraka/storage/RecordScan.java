@@ -47,7 +47,7 @@ public final class RecordScan implements AutoCloseable {
         this.store = store;
         number = after;
         rows = store.rows(view);
-        cached = !view.hasOverlay();
+        cached = !view.isLayered(store.ident());
         fillBudget = cached ? view.cache().capacity() / 16 * 15 : 0;
     }
 

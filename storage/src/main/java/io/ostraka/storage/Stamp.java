@@ -1,5 +1,6 @@
 package io.ostraka.storage;
 
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.file.CheckedFile;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
@@ -21,11 +22,9 @@ import java.util.UUID;
  * @param icu read only by releases of format 1; each index records its own ICU version
  */
 public record Stamp(int format, String program, UUID clusterId, UUID memberId, String icu) {
-    /** The newest format this release reads and writes. */
-    public static final int FORMAT = 6;
 
-    /** The format of a directory until its replica set enables a newer one. */
-    public static final int FIRST_FORMAT = 1;
+
+
 
     /** No collated key has been written. */
     public static final String NO_ICU = "none yet";
@@ -33,7 +32,7 @@ public record Stamp(int format, String program, UUID clusterId, UUID memberId, S
     private static final String FILE = "ostraka.stamp";
 
     public static Stamp fresh(String program, UUID clusterId, UUID memberId) {
-        return new Stamp(FIRST_FORMAT, program, clusterId, memberId, NO_ICU);
+        return new Stamp(DataFormat.FIRST, program, clusterId, memberId, NO_ICU);
     }
 
     /** Whether a folder has one. */
@@ -50,9 +49,9 @@ public record Stamp(int format, String program, UUID clusterId, UUID memberId, S
             }
         }
         int format = number(folder, lines.get("format"));
-        if (format < FIRST_FORMAT || format > FORMAT) {
+        if (format < DataFormat.FIRST || format > DataFormat.LATEST) {
             throw new FolderRefused("The directory " + folder + " has data format " + format + ", written by version "
-                    + lines.getOrDefault("program", "unknown") + "; this program reads formats up to " + FORMAT
+                    + lines.getOrDefault("program", "unknown") + "; this program reads formats up to " + DataFormat.LATEST
                     + ". Start it with the version that wrote it.");
         }
         try {

@@ -35,7 +35,7 @@ class CachedReadsTest {
         NavigableMap<Integer, byte[]> model = new TreeMap<>();
         List<Past> snapshots = new ArrayList<>();
         try (StorageResources resources = StorageResources.open(StorageLimits.forCache((seed * 10L) << 20));
-                Engine engine = Engine.open(directory, resources, Engine.Journal.ELSEWHERE)) {
+                Engine engine = Engine.open(directory, resources)) {
             for (int round = 0; round < 80; round++) {
                 write(engine, model, random);
                 snapshots.add(new Past(engine.read(), new TreeMap<>(model)));
@@ -71,7 +71,7 @@ class CachedReadsTest {
                 RECORDS.deleteAll(batch);
                 INDEX.deleteAll(batch);
             }
-            var _ = engine.write(batch);
+            var _ = engine.writeUnlogged(batch);
         }
     }
 
@@ -108,12 +108,12 @@ class CachedReadsTest {
     @Test
     void concurrentReadersNeverCacheAnOutdatedRecord() {
         try (StorageResources resources = StorageResources.open(StorageLimits.forCache(8 << 20));
-                Engine engine = Engine.open(directory, resources, Engine.Journal.ELSEWHERE)) {
+                Engine engine = Engine.open(directory, resources)) {
             CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
                 for (int i = 0; i < 4_000; i++) {
                     try (Batch batch = engine.batch()) {
                         RECORDS.put(batch, RecordId.of(1 + i % 40), Arrays.copyOf(Keys.ofInt(i), 9_000));
-                        var _ = engine.write(batch);
+                        var _ = engine.writeUnlogged(batch);
                     }
                 }
             });

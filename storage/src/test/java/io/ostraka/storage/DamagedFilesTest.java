@@ -47,7 +47,7 @@ class DamagedFilesTest {
     }
 
     private Engine open() {
-        return Engine.open(folder.resolve("db"), resources, Engine.Journal.SYNCED);
+        return Engine.open(folder.resolve("db"), resources);
     }
 
     private Path file(String like) throws IOException {

@@ -1,5 +1,6 @@
 package io.ostraka.storage;
 
+import io.ostraka.core.format.DataFormat;
 import static io.ostraka.core.error.ErrorCode.OUT_OF_DISK_SPACE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -32,7 +33,7 @@ class DataFolderTest {
         open("0.1.0").close();
         try (DataFolder again =
                 DataFolder.open(folder.resolve("data"), "0.2.0", () -> Stamp.fresh("x", MEMBER, CLUSTER))) {
-            assertThat(again.stamp()).isEqualTo(new Stamp(Stamp.FIRST_FORMAT, "0.2.0", CLUSTER, MEMBER, Stamp.NO_ICU));
+            assertThat(again.stamp()).isEqualTo(new Stamp(DataFormat.FIRST, "0.2.0", CLUSTER, MEMBER, Stamp.NO_ICU));
         }
     }
 

@@ -28,7 +28,7 @@ class EngineTest {
     @BeforeEach
     void open() {
         resources = StorageResources.open(StorageLimits.DEFAULT);
-        engine = Engine.open(folder.resolve("db"), resources, Engine.Journal.SYNCED);
+        engine = Engine.open(folder.resolve("db"), resources);
     }
 
     @AfterEach
@@ -59,7 +59,7 @@ class EngineTest {
         put(new RecordStore(7), 1, "one");
         put(new RecordStore(7), 2, "two");
         engine.close();
-        engine = Engine.open(folder.resolve("db"), resources, Engine.Journal.SYNCED);
+        engine = Engine.open(folder.resolve("db"), resources);
         try (ReadView view = engine.read()) {
             assertThat(ids(new RecordStore(7), view)).containsExactly(1L, 2L);
             assertThat(new RecordStore(7).get(view, RecordId.of(2))).asString().isEqualTo("two");
@@ -251,7 +251,7 @@ class EngineTest {
         put(new RecordStore(7), 1, "one");
         engine.checkpoint(folder.resolve("copy"));
         put(new RecordStore(7), 2, "two");
-        try (Engine copy = Engine.open(folder.resolve("copy"), resources, Engine.Journal.ELSEWHERE);
+        try (Engine copy = Engine.open(folder.resolve("copy"), resources);
                 ReadView view = copy.read()) {
             assertThat(ids(new RecordStore(7), view)).containsExactly(1L);
         }
@@ -262,7 +262,7 @@ class EngineTest {
         engine.close();
         int before = Thread.activeCount();
         for (int i = 0; i < 20; i++) {
-            engine = Engine.open(folder.resolve("db"), resources, Engine.Journal.SYNCED);
+            engine = Engine.open(folder.resolve("db"), resources);
             put(new RecordStore(1), i + 1, "x");
             engine.close();
         }

@@ -33,7 +33,7 @@ class JournalTest {
 
     @BeforeEach
     void open() {
-        engine = Engine.open(directory, resources, Engine.Journal.SYNCED);
+        engine = Engine.open(directory, resources);
         writer = new JournalWriter(engine, () -> flushed);
     }
 

@@ -32,7 +32,7 @@ class OverlayTest {
     @Test
     void walksAgreeWithASortedMapInAllDirections() {
         try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
-                Engine engine = Engine.open(folder.resolve("db"), resources, Engine.Journal.SYNCED)) {
+                Engine engine = Engine.open(folder.resolve("db"), resources)) {
             TreeMap<byte[], byte[]> stored = new TreeMap<>(Arrays::compareUnsigned);
             for (int round = 0; round < ROUNDS; round++) {
                 change(engine, stored);
@@ -55,7 +55,7 @@ class OverlayTest {
                 boolean inOrder = Arrays.compareUnsigned(one, other) <= 0;
                 byte[] from = inOrder ? one : other;
                 byte[] to = inOrder ? other : one;
-                try (ReadView view = engine.read(overlay)) {
+                try (ReadView snapshot = engine.read(); ReadView view = snapshot.under(overlay)) {
                     byte[] any = key();
                     assertThat(view.get(Family.INDEX, any)).as("seed %d", seed).isEqualTo(model.get(any));
                     try (Rows rows = view.rows(Family.INDEX, from, to)) {

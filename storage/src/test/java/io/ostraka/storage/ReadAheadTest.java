@@ -33,7 +33,7 @@ class ReadAheadTest {
 
     @BeforeEach
     void load() {
-        engine = Engine.open(directory, resources, Engine.Journal.ELSEWHERE);
+        engine = Engine.open(directory, resources);
         Random random = new Random(1);
         long number = 0;
         for (int stretch = 0; stretch < 24; stretch++) {
@@ -51,7 +51,7 @@ class ReadAheadTest {
                             ByteBuffer.allocate(length).putLong(number).array());
                 }
                 new RecordStore(RECORDS.ident() + 1).put(batch, RecordId.of(number), new byte[8]);
-                engine.write(batch);
+                engine.writeUnlogged(batch);
             }
         }
     }
@@ -80,7 +80,7 @@ class ReadAheadTest {
                 for (int i = 0; i < numbers.size(); i += 9) {
                     RECORDS.delete(batch, RecordId.of(numbers.get(i)));
                 }
-                engine.write(batch);
+                engine.writeUnlogged(batch);
             }
             IntStream.range(0, 6).parallel().forEach(_ -> {
                 List<Long> found = new ArrayList<>();

@@ -322,7 +322,7 @@ class TransactionsTest {
                     .isInstanceOf(RuntimeException.class);
         });
         assertThat(node.member().engine().openViews())
-                .isEqualTo(node.member().views().history().size());
+                .isZero();
     }
 
     @Test

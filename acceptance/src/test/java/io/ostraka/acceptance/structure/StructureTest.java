@@ -85,11 +85,11 @@ class StructureTest {
                 .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(classes)));
         ArchRule writers = noClasses()
                 .that()
-                .resideOutsideOfPackages("io.ostraka.storage..", "io.ostraka.node.apply..", "io.ostraka.node.local..")
+                .resideOutsideOfPackages("io.ostraka.storage..", "io.ostraka.node.apply..", "io.ostraka.node.legacy..", "io.ostraka.node.local..")
                 .should()
                 .dependOnClassesThat()
                 .haveFullyQualifiedName("io.ostraka.storage.Batch")
-                .as("only the Applier writes the store");
+                .as("only the state machine writes the store");
         return Stream.of(
                         reach,
                         cycles,

@@ -1,5 +1,6 @@
 package io.ostraka.acceptance.upgrade;
 
+import io.ostraka.core.format.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoClient;
@@ -101,7 +102,7 @@ class StoredDataTest {
             }
             assertThat(directory.resolve("shard0/ostraka.stamp"))
                     .content()
-                    .contains("format=" + (run == 1 ? format : Stamp.FORMAT));
+                    .contains("format=" + (run == 1 ? format : DataFormat.LATEST));
         }
         try (EmbeddedCluster cluster = EmbeddedCluster.start(settings);
                 MongoClient client = MongoClients.create(cluster.connectionString())) {

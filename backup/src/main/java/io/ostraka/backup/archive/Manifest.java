@@ -1,5 +1,6 @@
 package io.ostraka.backup.archive;
 
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.file.CheckedFile;
 import io.ostraka.storage.Stamp;
 import java.io.IOException;
@@ -101,7 +102,7 @@ public record Manifest(Path directory, UUID lease, UUID identity, List<Part> par
             CheckedFile.replace(
                     directory.resolve(FILE),
                     new BsonDocument("format", new BsonInt32(FORMAT))
-                            .append("dataFormat", new BsonInt32(Stamp.FORMAT))
+                            .append("dataFormat", new BsonInt32(DataFormat.LATEST))
                             .append("lease", new BsonString(lease.toString()))
                             .append("identity", new BsonString(identity.toString()))
                             .append("replicaSets", sets)
@@ -117,7 +118,7 @@ public record Manifest(Path directory, UUID lease, UUID identity, List<Part> par
         try {
             BsonDocument stored = document(directory.resolve(FILE));
             if (stored.getInt32("format").getValue() != FORMAT
-                    || stored.getInt32("dataFormat").getValue() > Stamp.FORMAT) {
+                    || stored.getInt32("dataFormat").getValue() > DataFormat.LATEST) {
                 throw new BackupException("Backup " + directory + " was written by a newer release. Use that release.");
             }
             String lease = stored.getString("lease").getValue();

@@ -13,11 +13,12 @@ import org.bson.BsonString;
 /**
  * A position in a change stream, ordered like its events.
  *
+ * @param step the event's position within a cross-shard transaction, which orders it before the shard does; otherwise 0
  * @param shard empty for an unsharded replica set or a high-water mark
  * @param row the oplog entry's index within its proposal
  * @param fragment the 1-based fragment of a split event, or 0
  */
-public record ResumeToken(long time, String shard, int row, Kind kind, int fragment)
+public record ResumeToken(long time, int step, String shard, int row, Kind kind, int fragment)
         implements Comparable<ResumeToken> {
     public enum Kind {
         /** After an event. */
@@ -30,7 +31,11 @@ public record ResumeToken(long time, String shard, int row, Kind kind, int fragm
 
     private static final byte TIMESTAMP = (byte) 0x82;
     private static final byte AFTER_ALL = (byte) 0xFF;
-    private static final int HEAD = 1 + Long.BYTES;
+    
+/** Starts no UTF-8 text, and sorts after every shard name. */
+private static final byte STEP = (byte) 0xFE;
+
+private static final int LAST_ROW = Integer.MAX_VALUE - 1; private static final int HEAD = 1 + Long.BYTES;
 
     /** The number of bytes after the shard name. */
     private static final int TAIL = 1 + Integer.BYTES + 1 + Integer.BYTES;
@@ -39,21 +44,26 @@ public record ResumeToken(long time, String shard, int row, Kind kind, int fragm
 
     /** Returns the position after all events up to a time. */
     public static ResumeToken highWater(long time) {
-        return new ResumeToken(time, "", 0, Kind.HIGH_WATER, 0);
+        return new ResumeToken(time, 0, "", 0, Kind.HIGH_WATER, 0);
     }
 
     public ResumeToken whole() {
-        return new ResumeToken(time, shard, row, kind, 0);
+        return new ResumeToken(time, step, shard, row, kind, 0);
     }
 
     public ResumeToken fragment(int number) {
-        return new ResumeToken(time, shard, row, kind, number);
+        return new ResumeToken(time, step, shard, row, kind, number);
     }
 
-    /** Returns the position just before the event. */
-    public ResumeToken before() {
-        return row == 0 ? highWater(time - 1) : new ResumeToken(time, shard, row - 1, Kind.INVALIDATE, 0);
-    }
+/** Returns the position just before the event. */
+public ResumeToken before() { return row == 0 ? afterStep(step - 1, shard) : new ResumeToken(time, step, shard, row - 1, Kind.INVALIDATE, 0); }
+
+/** Returns the position that this event has among the events of another shard. */
+public ResumeToken on(String other) {
+boolean precedes = new ResumeToken(time, step, other, row, kind, fragment).compareTo(this) < 0;
+return afterStep(precedes ? step : step - 1, other); }
+
+private ResumeToken afterStep(int last, String name) { return last < 0 ? highWater(time - 1) : new ResumeToken(time, last, name, LAST_ROW, Kind.INVALIDATE, 0); }
 
     private byte[] bytes() {
         if (kind == Kind.HIGH_WATER) {
@@ -64,9 +74,7 @@ public record ResumeToken(long time, String shard, int row, Kind kind, int fragm
                     .array();
         }
         byte[] name = shard.getBytes(StandardCharsets.UTF_8);
-        return ByteBuffer.allocate(HEAD + name.length + TAIL)
-                .put(TIMESTAMP)
-                .putLong(time)
+        byte[] position = step == 0 ? new byte[0] : ByteBuffer.allocate(1 + Integer.BYTES).put(STEP).putInt(step).array(); return ByteBuffer.allocate(HEAD + position.length + name.length + TAIL).put(TIMESTAMP).putLong(time).put(position)
                 .put(name)
                 .put((byte) 0)
                 .putInt(row)
@@ -102,17 +110,17 @@ public record ResumeToken(long time, String shard, int row, Kind kind, int fragm
             return highWater(time);
         }
         int nameEnds = bytes.length - TAIL;
-        if (nameEnds < HEAD || bytes[nameEnds] != 0) {
+        int nameStarts = bytes[HEAD] == STEP ? HEAD + 1 + Integer.BYTES : HEAD; if (nameEnds < nameStarts || bytes[nameEnds] != 0) {
             throw foreign();
         }
-        String shard = new String(bytes, HEAD, nameEnds - HEAD, StandardCharsets.UTF_8);
+        int step = nameStarts == HEAD ? 0 : buffer.getInt(HEAD + 1); String shard = new String(bytes, nameStarts, nameEnds - nameStarts, StandardCharsets.UTF_8);
         buffer.position(nameEnds + 1);
         int row = buffer.getInt();
         byte kind = buffer.get();
-        if (kind < 0 || kind >= Kind.HIGH_WATER.ordinal() || shard.indexOf('\0') >= 0) {
+        if (step < 0 || kind < 0 || kind >= Kind.HIGH_WATER.ordinal() || shard.indexOf('\0') >= 0) {
             throw foreign();
         }
-        return new ResumeToken(time, shard, row, Kind.values()[kind], buffer.getInt());
+        return new ResumeToken(time, step, shard, row, Kind.values()[kind], buffer.getInt());
     }
 
     private static io.ostraka.core.error.CommandException foreign() {

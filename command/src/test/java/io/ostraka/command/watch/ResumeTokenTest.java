@@ -14,7 +14,7 @@ class ResumeTokenTest {
     private static final long TIME = 7L << 32 | 1;
 
     private static ResumeToken event(long time, String shard, int row) {
-        return new ResumeToken(time, shard, row, ResumeToken.Kind.EVENT, 0);
+        return new ResumeToken(time, 0, shard, row, ResumeToken.Kind.EVENT, 0);
     }
 
     private static final List<ResumeToken> IN_ORDER = List.of(
@@ -25,7 +25,7 @@ class ResumeTokenTest {
             event(TIME, "", 1),
             event(TIME, "shard1", 0),
             event(TIME, "shard1", 7),
-            new ResumeToken(TIME, "shard1", 7, ResumeToken.Kind.INVALIDATE, 0),
+            new ResumeToken(TIME, 0, "shard1", 7, ResumeToken.Kind.INVALIDATE, 0),
             event(TIME, "shard1", 8),
             event(TIME, "shard10", 0),
             event(TIME, "shard2", 0),

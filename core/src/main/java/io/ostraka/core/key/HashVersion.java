@@ -1,5 +1,6 @@
 package io.ostraka.core.key;
 
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.error.ErrorCode;
 import java.util.Arrays;
 import org.bson.BsonDocument;
@@ -25,7 +26,7 @@ public enum HashVersion {
 
     /** Returns the version for a collection that has no hashed keys yet. */
     public static HashVersion forFormat(int dataFormat) {
-        return dataFormat < 2 ? V1 : V2;
+        return DataFormat.HASH_VERSION_2.isAllowedIn(dataFormat) ? V2 : V1;
     }
 
     public static HashVersion read(BsonDocument metadata) {

@@ -21,7 +21,9 @@ public final class HybridClock implements ClusterTimeSource {
         this.clock = clock;
     }
 
-    /** The wall clock as a cluster time. */
+    public Clock source() { return clock; }
+
+/** The wall clock as a cluster time. */
     public static long ofWall(long wallMillis) {
         return wallMillis / 1000 << 32 | wallMillis % 1000 << 22;
     }

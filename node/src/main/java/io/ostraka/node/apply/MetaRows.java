@@ -1,5 +1,6 @@
 package io.ostraka.node.apply;
 
+import io.ostraka.storage.Batch;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -19,19 +20,24 @@ public final class MetaRows {
     private static final byte VERSION = 1;
     private static final byte[] POSITION = {'p'};
 
-    private MetaRows() {}
+    /** Ends the position. Earlier releases ignore it and drop it with their first write, which has no undo records. */
+private static final byte KEEPS_HISTORY = 1;
+
+private MetaRows() {}
+
+static boolean keepsHistory(ReadView view) { byte[] stored = view.get(Family.META, POSITION); return stored == null || stored.length > 45; }
 
     /** The stored position and time, without the catalog. */
     record Position(LogPosition position, long time, int highestIdent) {
         byte[] encode() {
-            return ByteBuffer.allocate(45)
+            return ByteBuffer.allocate(46)
                     .put(VERSION)
                     .putLong(position.incarnation().getMostSignificantBits())
                     .putLong(position.incarnation().getLeastSignificantBits())
                     .putLong(position.term())
                     .putLong(position.index())
                     .putLong(time)
-                    .putInt(highestIdent)
+                    .putInt(highestIdent).put(KEEPS_HISTORY)
                     .array();
         }
 
@@ -46,7 +52,9 @@ public final class MetaRows {
         }
     }
 
-    static byte[] positionKey() {
+    static void putPosition(Batch batch, AppliedState state) { batch.put(Family.META, POSITION, new Position(state.position(), state.time(), state.catalog().highestIdent()).encode()); }
+
+static byte[] positionKey() {
         return POSITION;
     }
 

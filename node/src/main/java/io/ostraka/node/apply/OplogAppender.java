@@ -1,11 +1,14 @@
 package io.ostraka.node.apply;
 
+import java.util.NavigableMap;
+import java.util.TreeMap;import io.ostraka.node.legacy.ReferencedRecords;
+
 import static java.util.Objects.requireNonNull;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.change.Change;
-import io.ostraka.node.change.OplogReference;
+import io.ostraka.node.legacy.OplogReference;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.OplogRun;
 import io.ostraka.storage.Batch;
@@ -18,14 +21,13 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class OplogAppender {
 
-    /** An inserted document of this size is stored once, in its record. */
-    private static final int MIN_REFERENCED_BYTES = 32 << 10;
+
 
     private final Batch batch;
     private final long term;
     private final long time;
     private @Nullable OplogRun run;
-    private int entries;
+    private int entries; private final NavigableMap<Integer, Integer> steps = new TreeMap<>();
     private long bytes;
 
     OplogAppender(Batch batch, long term, long time) {
@@ -49,26 +51,13 @@ final class OplogAppender {
         entries++;
     }
 
-    /** Whether the entry of a write that put {@code record} should refer to it instead of repeating its document. */
-    static boolean isWorthReferring(Change.DocumentRow row, Change.@Nullable PutRecord record) {
-        return record != null
-                && record.document().size() >= MIN_REFERENCED_BYTES
-                && record.id().toByteArray().length == RecordId.NUMBER_SIZE
-                && row.update().isEmpty()
-                && row.before().isEmpty()
-                && OplogRow.Kind.INSERT
-                        .letter()
-                        .equals(requireNonNull(row.shared().find("op")).string());
-    }
 
-    void addReference(Change.DocumentRow row, Change.PutRecord record, ReferencedRecords referenced) {
-        endRun();
-        byte[] key = Applier.oplogKey(time, entries++);
-        byte[] reference = OplogReference.encode(term, row, record);
-        batch.put(Family.OPLOG, key, reference);
-        referenced.add(key, reference, record);
-        bytes += OplogReference.expandedSize(reference);
-    }
+
+/** Starts the entries of a transaction's step. */
+void startStep(int step) { steps.put(entries, step); }
+
+/** Makes change streams report the entries at a commit time, if their steps are known. */
+void committedAt(long commitTime) { if (!steps.isEmpty()) { CommitIndex.add(batch, commitTime, time, steps, entries); } }
 
     /** Returns the size of the entries. */
     long finish() {
@@ -84,7 +73,7 @@ final class OplogAppender {
     }
 
     private void put(byte[] stored, int size) {
-        batch.put(Family.OPLOG, Applier.oplogKey(time, entries - 1), stored, 0, size);
+        batch.put(Family.OPLOG, OplogRow.key(time, entries - 1), stored, 0, size);
         bytes += size;
     }
 }

@@ -1,5 +1,6 @@
 package io.ostraka.node.apply;
 
+import io.ostraka.node.change.Proposal;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
@@ -34,25 +35,18 @@ final class PreparedTracker {
         }
     }
 
-    void onPut(Catalog catalog, Change.PutRecord put) {
-        if (undecided.isEmpty() || !is(PreparedTransaction.OUTCOMES, catalog, put.collection())) {
-            return;
-        }
-        RawDocument outcome = put.document();
-        TransactionId id = TransactionId.parse(outcome.find("_id").document());
-        Optional<BsonTimestamp> commitTime = BsonBoolean.TRUE.equals(outcome.get("committed"))
-                ? Optional.of(outcome.find("time").value().asTimestamp())
-                : Optional.empty();
-        List<PreparedTransaction> remaining = new ArrayList<>();
-        for (PreparedTransaction transaction : undecided) {
-            if (transaction.id().equals(id)) {
-                notifications.add(() -> transaction.decided().complete(commitTime));
-            } else {
-                remaining.add(transaction);
-            }
-        }
-        undecided = List.copyOf(remaining);
-    }
+/** Notes the outcome of a prepared transaction, if a proposal has one, and returns its commit time. */
+Optional<BsonTimestamp> decide(Catalog catalog, Proposal proposal) {
+if (!undecided.isEmpty()) { for (Change change : proposal.changes()) {
+if (change instanceof Change.PutRecord put && is(PreparedTransaction.OUTCOMES, catalog, put.collection())) { return decide(put.document()); } } }
+return Optional.empty(); }
+
+private Optional<BsonTimestamp> decide(RawDocument outcome) {
+TransactionId id = TransactionId.parse(outcome.find("_id").document());
+Optional<BsonTimestamp> commitTime = BsonBoolean.TRUE.equals(outcome.get("committed")) ? Optional.of(outcome.find("time").value().asTimestamp()) : Optional.empty();
+undecided.stream().filter(each -> each.id().equals(id)).forEach(each -> notifications.add(() -> each.decided().complete(commitTime)));
+undecided = undecided.stream().filter(each -> !each.id().equals(id)).toList();
+return commitTime; }
 
     /** Wakes the waiting reads. Called when the batch is visible. */
     void publish() {

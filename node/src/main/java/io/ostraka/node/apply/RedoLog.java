@@ -40,11 +40,7 @@ public final class RedoLog {
 
     private RedoLog() {}
 
-    static RedoLog load(Engine engine) {
-        try (ReadView view = engine.read()) {
-            return load(view);
-        }
-    }
+
 
     /** Returns the log's state in a snapshot. */
     public static RedoLog load(ReadView view) {

@@ -1,5 +1,6 @@
 package io.ostraka.node.apply;
 
+import io.ostraka.node.change.Proposal;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.replication.LogEntry;
@@ -33,8 +34,7 @@ public record RedoRecord(long previous, long time, List<LogEntry> entries) {
     }
 
     /**
-     * Returns the entries up to a cluster time, with their original times. A batch that prepares or commits a cross-shard
-     * transaction takes effect as a whole, at its last time.
+     * Returns the entries up to a cluster time, with their original times. See {@link Proposal#stampsBatch} for the exception.
      */
     public Optional<RedoRecord> upTo(long limit) {
         if (Long.compareUnsigned(time, limit) <= 0) {
@@ -57,7 +57,7 @@ public record RedoRecord(long previous, long time, List<LogEntry> entries) {
     }
 
     private static boolean isStamped(LogEntry entry) {
-        return ProposalCodec.decode(entry.proposal()).changes().stream().anyMatch(Change.PutStamped.class::isInstance);
+        return ProposalCodec.decode(entry.proposal()).stampsBatch();
     }
 
     byte[] encode() {

@@ -1,5 +1,7 @@
 package io.ostraka.node.apply;
 
+import java.util.OptionalLong;
+import io.ostraka.storage.Keys;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.change.DocumentSum;
 import java.nio.ByteBuffer;
@@ -13,7 +15,7 @@ import java.nio.ByteBuffer;
 public record Totals(DocumentSum all, DocumentSum notOwned) {
     public static final Totals ZERO = new Totals(DocumentSum.NONE, DocumentSum.NONE);
 
-    private static final byte VERSION = 1;
+    private static final byte VERSION = 1; private static final int COUNTER_BYTES = 49;
 
     Totals plus(Change.Count count) {
         return new Totals(all.plus(count.all()), notOwned.plus(count.unowned()));
@@ -49,11 +51,13 @@ public record Totals(DocumentSum all, DocumentSum notOwned) {
         return bytes() - unownedBytes();
     }
 
-    byte[] encode() {
-        ByteBuffer buffer = ByteBuffer.allocate(49).put(VERSION);
+    /** Returns the highest record number that a collection has had, unless an earlier release wrote the counters. */
+static OptionalLong lastRecord(byte[] stored) { return stored.length > COUNTER_BYTES ? OptionalLong.of(Keys.getLong(stored, COUNTER_BYTES)) : OptionalLong.empty(); }
+
+byte[] encode(long lastRecord) { ByteBuffer buffer = ByteBuffer.allocate(COUNTER_BYTES + Long.BYTES).put(VERSION);
         put(buffer, all);
         put(buffer, notOwned);
-        return buffer.array();
+        return buffer.putLong(lastRecord).array();
     }
 
     private static void put(ByteBuffer buffer, DocumentSum sum) {

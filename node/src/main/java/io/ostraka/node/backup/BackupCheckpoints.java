@@ -69,9 +69,7 @@ public final class BackupCheckpoints {
             Files.createDirectories(root);
             engine.checkpoint(directory);
             // Every restorable time is after this check. A migration that starts later clones all earlier writes.
-            if (!needsOplog.getAsBoolean()) {
-                CheckpointTrimmer.drop(directory, Family.OPLOG);
-            }
+            CheckpointTrimmer.trim(directory, needsOplog.getAsBoolean());
             Map<UUID, Entry> files = new LinkedHashMap<>();
             for (Path file : Directories.list(directory, ".*")) {
                 UUID id = TableFiles.isTable(file.toString()) ? TableFiles.identity(file) : ids.uuid();

@@ -1,5 +1,6 @@
 package io.ostraka.node.catalog;
 
+import java.util.concurrent.ConcurrentHashMap;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.core.check.Check;
@@ -24,7 +25,7 @@ public final class Catalog {
 
     private final Map<Integer, CollectionEntry> byIdent;
     private final TreeMap<String, CollectionEntry> byName = new TreeMap<>();
-    private final int highestIdent;
+    private final int highestIdent; private final Map<Integer, CollectionEntry> byIndex = new ConcurrentHashMap<>();
 
     private Catalog(Map<Integer, CollectionEntry> byIdent, int highestIdent) {
         this.byIdent = byIdent;
@@ -97,7 +98,11 @@ public final class Catalog {
                 .findFirst();
     }
 
-    public Optional<CollectionEntry> byIdent(int ident) {
+    /** Returns the collection that has the index with an ident. */
+public Optional<CollectionEntry> byIndex(int index) {
+return Optional.ofNullable(byIndex.computeIfAbsent(index, _ -> byIdent.values().stream().filter(entry -> entry.indexes().stream().anyMatch(each -> each.ident() == index)).findFirst().orElse(null))); }
+
+public Optional<CollectionEntry> byIdent(int ident) {
         return Optional.ofNullable(byIdent.get(ident));
     }
 

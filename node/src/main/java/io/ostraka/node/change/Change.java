@@ -21,8 +21,9 @@ public sealed interface Change {
      * A record whose last field is a timestamp that becomes the cluster time of the proposal: who proposes does not know it.
      *
      * @param collection the collection's ident
-     */
-    record PutStamped(int collection, RecordId id, RawDocument document) implements Change {
+     * @param ownTime false before data format 6, where the time is that of the batch's last proposal
+*/
+    record PutStamped(int collection, RecordId id, RawDocument document, boolean ownTime) implements Change {
         /** What is stored. */
         public byte[] at(long time) {
             byte[] bytes = document.toByteArray().clone();
@@ -34,10 +35,14 @@ public sealed interface Change {
 
     record DeleteRecord(int collection, RecordId id) implements Change {}
 
-    /** @param index the index's ident */
-    record PutEntry(int index, KeyString key, RecordId id) implements Change {}
+/** Adds an index entry. If {@code exact}, which requires data format 6, it is known not to exist. */
+record PutEntry(int index, KeyString key, RecordId id, boolean exact) implements Change {}
 
-    record DeleteEntry(int index, KeyString key, RecordId id) implements Change {}
+/** Removes an index entry. If {@code exact}, which requires data format 6, it exists with the key's type bits. */
+record DeleteEntry(int index, KeyString key, RecordId id, boolean exact) implements Change {}
+
+/** Gives the following oplog entries their position within a transaction across shards. Requires data format 6. */
+record EventStep(int step) implements Change {}
 
     /**
      * Adds to a collection's counters.

@@ -24,7 +24,7 @@ public final class ProposalCodec {
     private static final byte PUT_STAMPED = 9;
     private static final byte REDO_LEASE = 10;
     private static final byte SHARED_HEADER = 11;
-    private static final byte DOCUMENT_ROW = 12;
+    private static final byte DOCUMENT_ROW = 12; private static final byte PUT_EXACT_ENTRY = 13; private static final byte DELETE_EXACT_ENTRY = 14; private static final byte PUT_OWN_TIME = 15; private static final byte EVENT_STEP = 16;
 
     private ProposalCodec() {}
 
@@ -87,7 +87,7 @@ public final class ProposalCodec {
                 case Change.PutEntry put -> put.key().bytes().length + 24;
                 case Change.DeleteEntry delete -> delete.key().bytes().length + 24;
                 case Change.DeleteRecord _,
-                        Change.Count _,
+                        Change.Count _, Change.EventStep _,
                         Change.OfCatalog _,
                         Change.TruncateOplog _,
                         Change.RedoLease _ -> 64;
@@ -104,8 +104,7 @@ public final class ProposalCodec {
                 sink.bytes(id.toByteArray());
                 sink.defer(document);
             }
-            case Change.PutStamped(var collection, var id, var document) -> {
-                sink.raw(PUT_STAMPED);
+            case Change.PutStamped(var collection, var id, var document, var ownTime) -> { sink.raw(ownTime ? PUT_OWN_TIME : PUT_STAMPED);
                 sink.number(collection);
                 sink.bytes(id.toByteArray());
                 sink.document(document);
@@ -115,19 +114,15 @@ public final class ProposalCodec {
                 sink.number(collection);
                 sink.bytes(id.toByteArray());
             }
-            case Change.PutEntry(var index, var key, var id) -> {
-                sink.raw(PUT_ENTRY);
+            case Change.PutEntry(var index, var key, var id, var exact) -> {
+                sink.raw(exact ? PUT_EXACT_ENTRY : PUT_ENTRY);
                 sink.number(index);
                 sink.bytes(key.bytes());
                 sink.bytes(id.toByteArray());
                 sink.bytes(key.typeBits());
             }
-            case Change.DeleteEntry(var index, var key, var id) -> {
-                sink.raw(DELETE_ENTRY);
-                sink.number(index);
-                sink.bytes(key.bytes());
-                sink.bytes(id.toByteArray());
-            }
+            case Change.DeleteEntry(var index, var key, var id, var exact) -> {
+                sink.raw(exact ? DELETE_EXACT_ENTRY : DELETE_ENTRY); sink.number(index); sink.bytes(key.bytes()); sink.bytes(id.toByteArray()); if (exact) { sink.bytes(key.typeBits()); } } case Change.EventStep(var step) -> { sink.raw(EVENT_STEP); sink.number(step); }
             case Change.Count count -> {
                 sink.raw(COUNT);
                 sink.number(count.collection());
@@ -206,16 +201,16 @@ public final class ProposalCodec {
     private static Change change(byte tag, ProposalSource source, RawDocument shared) {
         return switch (tag) {
             case PUT_RECORD -> new Change.PutRecord(ident(source), id(source), source.document());
-            case PUT_STAMPED -> new Change.PutStamped(ident(source), id(source), source.document());
+            case PUT_STAMPED, PUT_OWN_TIME -> new Change.PutStamped(ident(source), id(source), source.document(), tag == PUT_OWN_TIME); case EVENT_STEP -> new Change.EventStep((int) source.number());
             case DELETE_RECORD -> new Change.DeleteRecord(ident(source), id(source));
-            case PUT_ENTRY -> {
+            case PUT_ENTRY, PUT_EXACT_ENTRY, DELETE_EXACT_ENTRY -> {
                 int index = ident(source);
                 byte[] key = source.bytes();
                 RecordId id = id(source);
-                yield new Change.PutEntry(index, new KeyString(key, source.bytes()), id);
+                KeyString typed = new KeyString(key, source.bytes()); yield tag == DELETE_EXACT_ENTRY ? new Change.DeleteEntry(index, typed, id, true) : new Change.PutEntry(index, typed, id, tag == PUT_EXACT_ENTRY);
             }
             case DELETE_ENTRY ->
-                new Change.DeleteEntry(ident(source), new KeyString(source.bytes(), new byte[0]), id(source));
+                new Change.DeleteEntry(ident(source), new KeyString(source.bytes(), new byte[0]), id(source), false);
             case COUNT -> new Change.Count(ident(source), sum(source), sum(source));
             case CATALOG ->
                 new Change.OfCatalog(CatalogChange.of(source.document().toBson()));

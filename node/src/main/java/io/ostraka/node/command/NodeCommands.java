@@ -219,7 +219,7 @@ public final class NodeCommands {
                 new BulkWriteCommand(insert, update, delete, parts.cursors()),
                 new CloneCollectionAsCappedCommand(reading, member.collections(), member::inserter),
                 new CollModCommand(reading, member.views(), member.settings().guard(), member.collections()),
-                new CompactCommand(reading, member.views(), member.engine()),
+                new CompactCommand(reading, member.engine()),
                 new DbHashCommand(
                         member.views(),
                         member.settings().address(),

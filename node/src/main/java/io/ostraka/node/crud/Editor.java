@@ -1,5 +1,7 @@
 package io.ostraka.node.crud;
 
+import io.ostraka.node.prepared.ReadScope;
+import io.ostraka.node.prepared.PreparedReads;
 import static io.ostraka.core.error.ErrorCode.DUPLICATE_KEY;
 
 import io.ostraka.core.bson.RawDocument;
@@ -90,7 +92,7 @@ public final class Editor {
             return new TransactionWriter(parts, transaction.get(), operation)
                     .one(namespace, first, edit, upsert, recorded.answer());
         }
-        try (PresentView present = recorded.session().present(parts.views())) {
+        awaitPrepared(namespace, selection, operation); try (PresentView present = recorded.session().present(parts.views())) {
             return one(namespace, first, edit, upsert, recorded, present, operation);
         }
     }
@@ -181,7 +183,7 @@ public final class Editor {
     public List<EditOutcome> together(
             Namespace namespace, List<One> statements, StatementRecorder recorded, Operation operation) {
         startStatement(namespace, operation);
-        try (PresentView present = recorded.session().present(parts.views())) {
+        PreparedReads.await(parts.views(), PreparedReads.ANY_TIME, new ReadScope(namespace::equals, document -> statements.stream().anyMatch(each -> ReadScope.of(namespace, each.selection()).documents().test(document))), operation); try (PresentView present = recorded.session().present(parts.views())) {
             return new EditBatch(parts, namespace, recorded, present, operation).run(statements);
         }
     }
@@ -192,7 +194,10 @@ public final class Editor {
         operation.writes().clearTime();
     }
 
-    private Optional<Row> first(Namespace namespace, Selection selection, View view, Operation operation) {
+    /** Locks alone would miss a document that matches only after a prepared transaction's write. */
+private void awaitPrepared(Namespace namespace, Selection selection, Operation operation) { PreparedReads.await(parts.views(), PreparedReads.ANY_TIME, ReadScope.of(namespace, selection), operation); }
+
+private Optional<Row> first(Namespace namespace, Selection selection, View view, Operation operation) {
         Optional<CollectionEntry> collection = view.find(namespace);
         parts.checkWrite(operation, namespace, collection);
         collection.ifPresent(CollectionEntry::checkIsCollection);
@@ -211,7 +216,7 @@ public final class Editor {
         Optional<Transaction> transaction = transactions.of(operation);
         if (transaction.isPresent()) {
             return new TransactionWriter(parts, transaction.get(), operation).many(namespace, selection, edit, within);
-        }
+        } awaitPrepared(namespace, selection, operation);
         CatalogWatch watch = parts.views().watch(operation, () -> parts.guard().waits(operation, namespace));
         while (true) {
             operation.checkAlive();

@@ -1,5 +1,6 @@
 package io.ostraka.node.crud;
 
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.KeyString;
@@ -48,8 +49,7 @@ import org.slf4j.LoggerFactory;
 public final class MetadataSorter {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataSorter.class);
 
-    /** From this format on, every member and shard sorts its measurements. */
-    private static final int FORMAT = 6;
+
 
     private static final BsonString DONE = new BsonString("timeSeriesMetadataSorted");
     private static final Duration THROTTLE = Duration.ofMillis(5);
@@ -104,7 +104,7 @@ public final class MetadataSorter {
     private void sortStored(UnsortedSeries received) {
         // An earlier primary may have filled these resharding copies.
         series().stream().filter(MetadataSorter::isCopy).forEach(received::add);
-        boolean last = StoredFormat.read(parts.views()) >= FORMAT;
+        boolean last = DataFormat.SORTED_SERIES_METADATA.isAllowedIn(StoredFormat.read(parts.views()));
         // A migration or rename can make a scan miss measurements.
         while (!sortAll(series())) {
             operation.sleep(RESCAN_DELAY);

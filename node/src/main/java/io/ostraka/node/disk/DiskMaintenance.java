@@ -1,12 +1,14 @@
 package io.ostraka.node.disk;
 
+import io.ostraka.node.apply.HistoryLimits;
+import java.util.function.Function;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
-import io.ostraka.node.apply.Applier;
+import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.view.Views;
 import io.ostraka.replication.raft.RaftGroup;
@@ -39,11 +41,11 @@ public final class DiskMaintenance implements AutoCloseable {
     private static final long MIN_BYTES = 8 << 20;
 
     private final Engine engine;
-    private final Applier applier;
+    private final StateMachine machine;
     private final ReplicaSet set;
     private final DiskReserve reserve;
     private final LongSupplier freeBytes;
-    private final Clock clock;
+    private final Function<Boolean, HistoryLimits> history; private final Clock clock;
     private final SpaceReclaimer reclaimer;
     private final Scrubber scrubber;
     private final Operation operation;
@@ -56,20 +58,19 @@ public final class DiskMaintenance implements AutoCloseable {
 
     public DiskMaintenance(
             Engine engine,
-            Applier applier,
+            StateMachine machine,
             Views views,
             ReplicaSet set,
             DiskReserve reserve,
-            LongSupplier freeBytes,
-            Clock clock) {
+            LongSupplier freeBytes, Function<Boolean, HistoryLimits> history, Clock clock) { this.history = history;
         this.engine = engine;
-        this.applier = applier;
+        this.machine = machine;
         this.set = set;
         this.reserve = reserve;
         this.freeBytes = freeBytes;
         this.clock = clock;
-        reclaimer = new SpaceReclaimer(engine, applier, views, clock);
-        scrubber = new Scrubber(engine.files(), applier, () -> set.raft().map(RaftGroup::files), clock);
+        reclaimer = new SpaceReclaimer(engine, machine, views, clock);
+        scrubber = new Scrubber(engine.files(), machine, () -> set.raft().map(RaftGroup::files), clock);
         operation = Operation.ofProcess("disk maintenance", "admin", Deadline.never(clock));
         plannedNanos = clock.nanos();
         checkpointNanos = plannedNanos;
@@ -118,10 +119,10 @@ public final class DiskMaintenance implements AutoCloseable {
             LogEvent.log(
                     LOG.atWarn(), 20_000_908, "Free disk space is below the reserve of {bytes} bytes", reserve.bytes());
         }
-        wasLow = low;
+        wasLow = low; engine.files().unlessFrozen(() -> machine.expireHistory(history.apply(low)));
         long start = clock.nanos();
         if (low) {
-            engine.files().unlessFrozen(applier::trimJournal);
+            engine.files().unlessFrozen(machine::trimJournal);
             long unflushed = engine.files().flushBytes();
             if (unflushed >= 2 * MIN_BYTES && freeBytes.getAsLong() > unflushed) {
                 engine.flush();
@@ -158,7 +159,7 @@ public final class DiskMaintenance implements AutoCloseable {
             set.askForNoop(bounded); // Each checkpoint needs a log position of its own.
         } else {
             checkpointNanos = clock.nanos();
-            applier.prepareSave();
+            machine.prepareSave();
             var _ = bounded.await(raft.save());
         }
     }

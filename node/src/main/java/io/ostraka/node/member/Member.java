@@ -1,5 +1,6 @@
 package io.ostraka.node.member;
 
+import io.ostraka.node.apply.HistoryLimits;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 
@@ -12,8 +13,7 @@ import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.AppliedMark;
-import io.ostraka.node.apply.Applier;
-import io.ostraka.node.apply.ProposalJournal;
+import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.apply.RowCounters;
 import io.ostraka.node.backup.BackupCheckpoints;
 import io.ostraka.node.collection.CollectionWriter;
@@ -90,7 +90,7 @@ public final class Member implements AutoCloseable {
     private final MemberSettings settings;
     private final DataFolder folder;
     private final Engine engine;
-    private final Applier applier;
+    private final StateMachine machine;
     private final AppliedMark mark;
     private final DiskMaintenance maintenance;
     private final FsyncLock fsyncLock;
@@ -135,18 +135,18 @@ public final class Member implements AutoCloseable {
                 () -> oplogNeededFrom.getAsLong() != -1,
                 settings.clock(),
                 settings.ids());
-        applier = Applier.open(
+        machine = StateMachine.open(
                 engine, clock, folder.stamp().memberId(), Optional.of(mark), RaftFolder.hasLog(folder.path()));
-        views = new Views(engine, applier);
+        views = new Views(engine, machine);
 
-        boolean fresh = applier.applied().index() == 0;
+        boolean fresh = machine.applied().index() == 0;
         set = ReplicaSet.open(new ReplicaSet.Parts(
                 settings.setName(),
                 folder.stamp().memberId(),
                 folder.path(),
                 settings.address(),
                 engine,
-                applier,
+                machine, () -> folder.stamp().format(),
                 reserve,
                 views,
                 clock,
@@ -166,7 +166,7 @@ public final class Member implements AutoCloseable {
                 settings.clock(),
                 settings.ids(),
                 spill,
-                set.format()::allowsOplogRuns,
+                set.format()::known,
                 false,
                 false);
         set.writeWith(new AtomicWrite(parts));
@@ -174,13 +174,13 @@ public final class Member implements AutoCloseable {
             upgradeFormat(internal("initialize", Deadline.never(settings.clock())));
         }
         stampFormat();
-        maintenance = new DiskMaintenance(engine, applier, views, set, reserve, folder::freeBytes, settings.clock());
+        maintenance = new DiskMaintenance(engine, machine, views, set, reserve, folder::freeBytes, low -> HistoryLimits.of(owner.isPresent() ? 0 : parameters.historySeconds(), transactions.oldestSnapshot(), low), settings.clock());
         fsyncLock = new FsyncLock(
                 engine.files(),
                 set,
                 parts.proposer().gate(),
                 () -> owner.isPresent() ? Optional.empty() : Optional.of(local().fsyncLock));
-        applier.rowCounters().countUnless(this::isLeader);
+        machine.statistics().rowCounters().countUnless(this::isLeader);
         profiles = new Profiles(views);
         concerns = new StoredConcerns(this);
         rules = new StoredRules(this);
@@ -315,12 +315,7 @@ public final class Member implements AutoCloseable {
 
     /** Older releases must refuse the directory before it holds anything that they cannot read. */
     private void stampFormat() {
-        int format = formatVersion();
-        folder.raiseFormat(format);
-
-        if (format >= ProposalJournal.FORMAT) {
-            applier.enableProposalJournal();
-        }
+        folder.raiseFormat(formatVersion());
     }
 
     /** Returns the error after which this member must be stopped. */
@@ -332,7 +327,7 @@ public final class Member implements AutoCloseable {
     public void runMaintenance() {
         long now = settings.clock().nanos();
         transactions().expire(now);
-        applier.expireHistory(now);
+        
         backups.expire();
         int unused = engine.releaseIdleIterators();
         engine.files().unlessFrozen(() -> {
@@ -380,7 +375,7 @@ public final class Member implements AutoCloseable {
 
     /** How many writes of others were applied here. */
     public RowCounters rowCounters() {
-        return applier.rowCounters();
+        return machine.statistics().rowCounters();
     }
 
     /** What the profiler has seen. */
@@ -526,10 +521,7 @@ public final class Member implements AutoCloseable {
         return transactions.ends(parts);
     }
 
-    /** What snapshots and causal reads must know of transactions that are prepared. */
-    public PreparedReads preparedReads() {
-        return new PreparedReads(views);
-    }
+
 
     /** Keeps the records of retryable writes. */
     public SessionWriter sessions() {
@@ -620,9 +612,9 @@ public final class Member implements AutoCloseable {
         maintenance.stop();
         engine.files().unfreeze();
         set.group().close();
-        applier.progress().close();
+        machine.progress().close();
         tasks.close();
-        applier.close();
+        machine.close();
         engine.close();
         maintenance.close();
         mark.close();

@@ -1,5 +1,6 @@
 package io.ostraka.node.member;
 
+import io.ostraka.node.apply.HistoryLimits;
 import io.ostraka.command.admin.Parameters.Parameter;
 import io.ostraka.node.expiry.TtlSchedule;
 import io.ostraka.query.run.QueryLimits;
@@ -14,7 +15,9 @@ public final class MemberParameters {
 
     private final TtlSchedule expiry = new TtlSchedule(TtlSchedule.PAUSE);
     private volatile QueryLimits limits = QueryLimits.DEFAULT;
-    private volatile boolean diskUse = true;
+    private volatile boolean diskUse = true; private volatile long historySeconds = HistoryLimits.DEFAULT_WINDOW_SECONDS;
+
+long historySeconds() { return historySeconds; }
 
     TtlSchedule expiry() {
         return expiry;
@@ -35,7 +38,7 @@ public final class MemberParameters {
 
     /** As {@code getParameter} and {@code setParameter} know them. */
     public List<Parameter> table() {
-        return List.of(
+        return List.of( Parameter.number("minSnapshotHistoryWindowInSeconds", HistoryLimits.DEFAULT_WINDOW_SECONDS, 0, Integer.MAX_VALUE, seconds -> historySeconds = seconds),
                 Parameter.flag("ttlMonitorEnabled", true, expiry::turn),
                 Parameter.number(
                         "ttlMonitorSleepSecs",

@@ -1,5 +1,7 @@
 package io.ostraka.node.member;
 
+import io.ostraka.node.apply.HistoryLimits;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.command.transaction.CommitRequests;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.check.Check;
@@ -9,7 +11,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
-import io.ostraka.node.apply.Applier;
+import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.apply.RedoRecord;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.change.OplogRow;
@@ -52,7 +54,7 @@ public final class OfflineMember implements AutoCloseable {
     private final Engine engine;
     private final HybridClock clock = new HybridClock(Clock.SYSTEM);
     private final Operation operation = Operation.ofProcess("restore", "admin", Deadline.never(Clock.SYSTEM));
-    private final Applier applier;
+    private final StateMachine machine;
     private final Views views;
     /** The first time that the oplog covers if the checkpoint has none; otherwise 0. */
     private final long oplogStart;
@@ -65,14 +67,14 @@ public final class OfflineMember implements AutoCloseable {
         this.folder = folder;
         engine = folder.openStore(resources, false);
         try {
-            engine.setJournal(Engine.Journal.ELSEWHERE);
-            applier = Applier.open(engine, clock, folder.stamp().memberId());
-            applier.disableRedoLog();
+            
+            machine = StateMachine.open(engine, clock, folder.stamp().memberId());
+            machine.startRestore();
         } catch (RuntimeException e) {
             engine.close();
             throw e;
         }
-        views = new Views(engine, applier);
+        views = new Views(engine, machine);
         try (View view = views.open()) {
             oplogStart = OplogReader.oldest(view) == 0 ? view.time() + 1 : 0;
         }
@@ -86,8 +88,8 @@ public final class OfflineMember implements AutoCloseable {
     public void replay(RedoRecord record) {
         if (Long.compareUnsigned(record.time(), views.time()) > 0) {
             Check.that(group == null && record.previous() == views.time(), "the redo log continues the store");
-            applier.apply(record.entries());
-            applier.history().discardPast();
+            machine.apply(record.entries());
+            machine.expireHistory(HistoryLimits.of(0, -1, false));
             Check.that(record.time() == views.time(), "a replayed batch gets its original time");
         }
     }
@@ -147,7 +149,7 @@ public final class OfflineMember implements AutoCloseable {
                     Clock.SYSTEM.wallMillis(), clock.reading(), () -> {}, ids::random, QueryLimits.DEFAULT);
             group = LocalGroup.open(
                     "restore",
-                    applier,
+                    machine,
                     ProposalCodec.encode(Proposal.noOp(clock.reading().getValue())),
                     ReplicationLimits.DEFAULT);
             parts = new WriteParts(
@@ -161,7 +163,7 @@ public final class OfflineMember implements AutoCloseable {
                     Clock.SYSTEM,
                     ids,
                     SpillSpace.NONE,
-                    () -> false,
+                    () -> DataFormat.FIRST,
                     false,
                     false);
         }

@@ -17,55 +17,31 @@ import java.util.function.Predicate;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
-/**
- * Makes reads at a cluster time wait for prepared transactions, which may have committed elsewhere before that time.
- * Works on all members. Thread-safe.
- */
+/** Makes operations wait for prepared transactions, which may already be visible on another shard. Works on all members. */
 @NullMarked
 public final class PreparedReads {
-    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+/** Later than every cluster time. */
+public static final long ANY_TIME = -1;
 
-    private final Views views;
+private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    public PreparedReads(Views views) {
-        this.views = views;
-    }
+private PreparedReads() {}
 
-    /** Waits for the outcome of the transactions that wrote the given collections and were prepared up to a time. */
-    public void await(long time, Predicate<Namespace> collections, Operation operation) {
-        for (PreparedTransaction transaction : views.prepared()) {
-            if (Long.compareUnsigned(transaction.time(), time) <= 0 && transaction.wroteAny(collections)) {
-                var _ = await(transaction, operation);
-            }
-        }
-    }
+/** Waits until the transactions within a scope that were prepared up to a time are decided and applied. */
+public static void await(Views views, long time, ReadScope scope, Operation operation) {
+if (views.prepared().isEmpty()) { return; }
+List<PreparedTransaction> needed;
+try (View view = views.open()) { needed = view.prepared().stream().filter(each -> Long.compareUnsigned(each.time(), time) <= 0 && scope.meets(each, view)).toList(); }
+needed.forEach(each -> outcome(each, operation)); }
 
-    /** Adds to a snapshot the prepared transactions that commit up to a time. The result replaces {@code snapshot}. */
-    public View complete(View snapshot, long time, Predicate<Namespace> collections, Operation operation) {
-        List<Change> missing = new ArrayList<>();
-        snapshot.prepared().stream()
-                .filter(transaction -> transaction.wroteAny(collections))
-                .forEach(transaction -> missing.addAll(visibleChanges(snapshot, transaction, time, operation)));
-        if (missing.isEmpty()) {
-            return snapshot;
-        }
-        Overlay overlay = new Overlay();
-        return snapshot.under(overlay, LaidChanges.lay(missing, overlay, snapshot.catalog()));
-    }
+/**
+ * Returns what a prepared transaction adds to a snapshot at a time, waiting for its outcome if the scope needs it. Returns
+ * empty if it is still undecided.
+ */
+public static Optional<List<Change>> resolve(View snapshot, PreparedTransaction transaction, long time, ReadScope scope, Operation operation) {
+if (!transaction.decided().isDone() && !scope.meets(transaction, snapshot)) { return Optional.empty(); }
+boolean visible = outcome(transaction, operation).filter(commit -> Long.compareUnsigned(commit.getValue(), time) <= 0).isPresent();
+return Optional.of(visible ? PreparedRecord.read(snapshot, transaction).changes() : List.of()); }
 
-    /** Waits for a transaction's outcome, and returns its changes if it committed up to a time. */
-    public List<Change> visibleChanges(View snapshot, PreparedTransaction transaction, long time, Operation operation) {
-        boolean visible = await(transaction, operation)
-                .filter(commit -> Long.compareUnsigned(commit.getValue(), time) <= 0)
-                .isPresent();
-        return visible ? PreparedRecord.read(snapshot, transaction).changes() : List.of();
-    }
-
-    private static Optional<BsonTimestamp> await(PreparedTransaction transaction, Operation operation) {
-        return operation.await(
-                transaction.decided(),
-                TIMEOUT_NANOS,
-                () -> ErrorCode.EXCEEDED_TIME_LIMIT.because(
-                        "The read timed out waiting for a prepared transaction to commit or abort. Retry the read."));
-    }
-}
+private static Optional<BsonTimestamp> outcome(PreparedTransaction transaction, Operation operation) {
+return operation.await(transaction.decided(), TIMEOUT_NANOS, () -> ErrorCode.EXCEEDED_TIME_LIMIT.because("The operation timed out waiting for a prepared transaction to commit or abort. Retry it.")); } }

@@ -21,7 +21,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record PreparedRecord(View view, RawDocument document) {
-    public static PreparedRecord read(View view, PreparedTransaction transaction) {
+    private static final int MAX_EXAMINED_BYTES = 1 << 20;
+
+public static PreparedRecord read(View view, PreparedTransaction transaction) {
         return new PreparedRecord(
                 view,
                 view.document(view.catalog().get(PreparedRows.PREPARED), transaction.record())
@@ -37,7 +39,10 @@ public record PreparedRecord(View view, RawDocument document) {
         return RawDocument.of(bytes(PreparedRows.LOCKS));
     }
 
-    public List<Change> changes() {
+    /** Whether the changes are too large to be examined by each operation on their collections. */
+boolean isLarge() { return document.find(PreparedRows.CHANGES).isNumber() || document.size() > MAX_EXAMINED_BYTES; }
+
+public List<Change> changes() {
         return ProposalCodec.decode(bytes(PreparedRows.CHANGES)).changes();
     }
 

@@ -1,5 +1,6 @@
 package io.ostraka.node.set;
 
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.view.StoredFormat;
@@ -20,14 +21,14 @@ public final class FormatVersion {
     /** The field in which a member reports the newest format it supports. Absent means format 1. */
     static final String SUPPORTED_FIELD = "maxFormat";
 
-    private static final int OPLOG_RUNS_FORMAT = 3;
+
 
     private record Support(int version, Optional<String> limitedBy) {}
 
     private final ReplicaSet set;
 
     /** The version when it was last read. Maintenance reads it once a second. */
-    private volatile int known = Stamp.FIRST_FORMAT;
+    private volatile int known = DataFormat.FIRST;
 
     FormatVersion(ReplicaSet set) {
         this.set = set;
@@ -35,27 +36,25 @@ public final class FormatVersion {
 
     public int current() {
         int version = known;
-        if (version < Stamp.FORMAT) {
+        if (version < DataFormat.LATEST) {
             version = StoredFormat.read(set.parts().views());
             known = version;
         }
         return version;
     }
 
-    /** Reads no storage, so it may be false for a moment after an upgrade. */
-    public boolean allowsOplogRuns() {
-        return known >= OPLOG_RUNS_FORMAT;
-    }
+/** Reads no storage, so it may lag for a moment after an upgrade. */
+public int known() { return known; }
 
     /** Enables the newest format. Fails with IncompatibleServerVersion unless every member confirms support for it. */
     public void upgrade(Operation operation) {
-        if (current() < Stamp.FORMAT) {
+        if (current() < DataFormat.LATEST) {
             set.changes().change(() -> {
                 Support support = support(operation);
                 if (support.limitedBy().isPresent()) {
                     throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
                             "Cannot enable data format %d: member %s is unreachable or runs an older release. Upgrade and start it, then retry.",
-                            Stamp.FORMAT, support.limitedBy().get());
+                            DataFormat.LATEST, support.limitedBy().get());
                 }
                 enable(support.version(), operation);
             });
@@ -74,14 +73,14 @@ public final class FormatVersion {
     private Support support(Operation operation) {
         List<SetConfig.Member> members =
                 set.known().map(each -> each.config().members()).orElse(List.of());
-        int common = Stamp.FORMAT;
+        int common = DataFormat.LATEST;
         Optional<String> oldest = Optional.empty();
         for (SetConfig.Member member : members) {
             int supported = set.self().equals(Optional.of(member))
-                    ? Stamp.FORMAT
+                    ? DataFormat.LATEST
                     : set.about(member, operation)
                             .map(FormatVersion::supportedBy)
-                            .orElse(Stamp.FIRST_FORMAT);
+                            .orElse(DataFormat.FIRST);
             if (supported < common) {
                 common = supported;
                 oldest = Optional.of(member.host());
@@ -108,7 +107,7 @@ public final class FormatVersion {
 
     /** Returns the newest format that a member's status reports. */
     public static int supportedBy(BsonDocument about) {
-        return about.getInt32(SUPPORTED_FIELD, new BsonInt32(Stamp.FIRST_FORMAT))
+        return about.getInt32(SUPPORTED_FIELD, new BsonInt32(DataFormat.FIRST))
                 .getValue();
     }
 }

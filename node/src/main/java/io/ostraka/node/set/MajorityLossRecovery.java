@@ -1,5 +1,6 @@
 package io.ostraka.node.set;
 
+import io.ostraka.storage.Engine;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.file.Durable;
 import io.ostraka.core.log.LogEvent;
@@ -31,8 +32,8 @@ final class MajorityLossRecovery {
 
     private MajorityLossRecovery() {}
 
-    /** Applies the log, if there is one. Must run while the store journals its own writes. */
-    static void runIfRequested(Path member, ReplicatedState state) {
+    /** Applies the log, if there is one.  */
+    static void runIfRequested(Path member, ReplicatedState state, Engine engine) {
         Path log = member.resolve(REQUESTED);
         if (!Files.exists(log)) {
             return;
@@ -45,7 +46,7 @@ final class MajorityLossRecovery {
                         + ": it must hold the member's only Raft log. Rename raft/ instead of copying it.");
             }
             if (incarnation.isPresent()) {
-                LogReplay.run(log.resolve(incarnation.get().toString()), incarnation.get(), state);
+                LogReplay.run(log.resolve(incarnation.get().toString()), incarnation.get(), state); engine.flush();
             }
             LogEvent.log(
                     LOG.atWarn(),

@@ -1,5 +1,7 @@
 package io.ostraka.node.set;
 
+import java.util.function.IntSupplier;
+import io.ostraka.core.format.DataFormat;
 import static io.ostraka.core.error.ErrorCode.NOT_SECONDARY;
 import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 import static io.ostraka.core.error.ErrorCode.NOT_YET_INITIALIZED;
@@ -14,7 +16,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
-import io.ostraka.node.apply.Applier;
+import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.change.Proposal;
 import io.ostraka.node.change.ProposalCodec;
@@ -66,7 +68,7 @@ public final class ReplicaSet {
             Path folder,
             Supplier<String> address,
             Engine engine,
-            Applier applier,
+            StateMachine machine, IntSupplier stampedFormat,
             DiskReserve reserve,
             Views views,
             HybridClock time,
@@ -111,13 +113,11 @@ public final class ReplicaSet {
             throw new FolderRefused("The directory " + parts.folder() + " belongs to replica set " + name.get()
                     + ". Start it with --replSet " + name.get() + ".");
         }
-        MajorityLossRecovery.runIfRequested(parts.folder(), parts.applier());
+        MajorityLossRecovery.runIfRequested(parts.folder(), parts.machine(), parts.engine());
         MemberCalls calls = new MemberCalls(parts.opening().client(), parts.clock());
         Optional<UUID> incarnation = RaftFolder.group(parts.folder());
-        boolean empty = parts.applier().applied().index() == 0;
-        if (incarnation.isPresent() || parts.opening().waits() && empty) {
-            parts.engine().setJournal(Engine.Journal.ELSEWHERE);
-        }
+        boolean empty = parts.machine().applied().index() == 0;
+        
         ReplicaGroup first;
         if (incarnation.isPresent()) {
             first = RaftGroup.reopen(settings(parts, calls), incarnation.get());
@@ -126,18 +126,20 @@ public final class ReplicaSet {
         } else {
             known(parts.views())
                     .ifPresent(known -> MajorityLossRecovery.checkMayStartAlone(parts.folder(), known, parts.self()));
-            first = parts.opening().alone().open(parts.name(), parts.applier(), noOp(parts), parts.limits());
+            first = openAlone(parts);
         }
         return new ReplicaSet(parts, calls, first);
     }
 
     /** Makes an empty member the only one of its replica set. It needs no Raft log until another member is added. */
     void startAlone() {
-        parts.engine().setJournal(Engine.Journal.SYNCED);
-        group.become(parts.opening().alone().open(parts.name(), parts.applier(), noOp(parts), parts.limits()));
+        
+        group.become(openAlone(parts));
     }
 
-    private static byte[] noOp(Parts parts) {
+    private static ReplicaGroup openAlone(Parts parts) { return parts.opening().alone().open(parts.name(), parts.machine().withLocalLog(parts.stampedFormat()), noOp(parts), parts.limits()); }
+
+private static byte[] noOp(Parts parts) {
         return ProposalCodec.encode(Proposal.noOp(parts.time().reading().getValue()));
     }
 
@@ -146,7 +148,7 @@ public final class ReplicaSet {
                 parts.name(),
                 parts.self(),
                 RaftFolder.of(parts.folder()),
-                parts.applier(),
+                parts.machine().withRaftLog(),
                 () -> noOp(parts),
                 calls,
                 parts.limits(),
@@ -372,7 +374,7 @@ public final class ReplicaSet {
                 .append(
                         "settled",
                         BsonBoolean.valueOf(raft().map(RaftGroup::isSettled).orElse(false)))
-                .append(FormatVersion.SUPPORTED_FIELD, new BsonInt32(Stamp.FORMAT))
+                .append(FormatVersion.SUPPORTED_FIELD, new BsonInt32(DataFormat.LATEST))
                 .append(
                         MemberDisks.FULL_FIELD,
                         BsonBoolean.valueOf(parts.reserve().wasReached()))

@@ -352,8 +352,8 @@ public final class SetChanges {
         UUID incarnation = set.parts().ids().uuid();
         set.group().current().close();
         long term = set.term();
-        set.parts().applier().moveTo(RaftGroup.firstPosition(incarnation));
-        set.parts().engine().setJournal(Engine.Journal.ELSEWHERE);
+        set.parts().machine().withRaftLog().moveTo(RaftGroup.firstPosition(incarnation));
+        
         set.group()
                 .become(RaftGroup.createAfter(
                         term,

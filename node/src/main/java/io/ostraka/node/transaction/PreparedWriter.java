@@ -1,5 +1,7 @@
 package io.ostraka.node.transaction;
 
+import io.ostraka.node.change.Change;
+import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -68,6 +70,9 @@ public final class PreparedWriter {
         Term term = transaction.term();
         ChangeList changes = parts.changes();
         changes.carries(transaction.changes());
+for (Change change : transaction.changes().soFar()) {
+// A read at the commit time, which precedes the commit's application here, must know these flags.
+if (change instanceof Change.OfCatalog(CatalogChange.AddMultikey flags) && parts.views().catalog().byIdent(flags.ident()).isPresent()) { changes.catalog(flags); } }
         RawDocument id = transaction.id().toRaw();
         RawBuilder record = new RawBuilder(2_048)
                 .put("_id", id)

@@ -1,5 +1,6 @@
 package io.ostraka.node.transaction;
 
+import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.command.transaction.ParticipantOptions;
 import io.ostraka.command.transaction.ParticipantReply;
 import io.ostraka.command.transaction.TransactionId;
@@ -53,9 +54,9 @@ public final class Transaction {
     /**
      * The state that a transaction reads.
      *
-     * @param undecided the prepared transactions that may yet commit at or before {@code time}
-     */
-    public record Snapshot(View view, long time, List<PreparedTransaction> undecided) {}
+     * @param commitsUpTo the latest commit time at which a transaction that is prepared in the view is visible
+*/
+public record Snapshot(View view, long time, long commitsUpTo) {}
 
     /** What a session remembers of its latest transaction. It outlives the transaction's data. */
     static final class Status {
@@ -77,7 +78,7 @@ public final class Transaction {
     private final LockSet locks;
     private final long startedNanos;
     private final long snapshotTime;
-    private final PreparedReads preparedReads;
+    private final long commitsUpTo;
     private final List<PreparedTransaction> undecided;
     private final ChangeList changes;
     private final Overlay overlay = new Overlay();
@@ -99,8 +100,8 @@ public final class Transaction {
         routing = ParticipantOptions.of(operation);
         view = snapshot.view().under(overlay, snapshot.view().catalog());
         snapshotTime = snapshot.time();
-        undecided = new ArrayList<>(snapshot.undecided());
-        preparedReads = new PreparedReads(parts.views());
+        undecided = new ArrayList<>(snapshot.view().prepared());
+        commitsUpTo = snapshot.commitsUpTo();
         startedNanos = parts.clock().nanos();
         changes = parts.changes();
         activeNanos = startedNanos;
@@ -161,22 +162,16 @@ public final class Transaction {
         return changes;
     }
 
-    /** The snapshot, for collections that {@link #viewOf} has completed. */
+    /** The snapshot, for documents that {@link #viewOf} has completed. */
     View view() {
         return view;
     }
 
-    /** Returns the snapshot once the prepared transactions that wrote the given collections are decided. */
-    View viewOf(Predicate<Namespace> namespaces, Operation operation) {
-        for (Iterator<PreparedTransaction> pending = undecided.iterator(); pending.hasNext(); ) {
-            PreparedTransaction prepared = pending.next();
-            if (prepared.wroteAny(namespaces)) {
-                overlay(preparedReads.visibleChanges(view, prepared, snapshotTime, operation));
-                pending.remove();
-            }
-        }
-        return view;
-    }
+/** Returns the snapshot once the prepared transactions within a scope are decided. */
+View viewOf(ReadScope scope, Operation operation) {
+for (Iterator<PreparedTransaction> pending = undecided.iterator(); pending.hasNext(); ) {
+PreparedReads.resolve(view, pending.next(), commitsUpTo, scope, operation).ifPresent(committed -> { overlay(committed); pending.remove(); }); }
+return view; }
 
     Status status() {
         return status;

@@ -1,5 +1,7 @@
 package io.ostraka.node.transaction;
 
+import io.ostraka.command.transaction.ParticipantOptions;
+import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawDocument;
@@ -67,10 +69,10 @@ public final class Transactions {
                 : Optional.empty();
     }
 
-    /** Borrows the snapshot of a statement's transaction, for reading the given collections. */
-    public Optional<View> view(Operation operation, Predicate<Namespace> collections) {
+    /** Borrows the snapshot of a statement's transaction, for reading a scope. */
+    public Optional<View> view(Operation operation, ReadScope scope) {
         return of(operation)
-                .map(transaction -> transaction.viewOf(collections, operation).borrowed());
+                .map(transaction -> transaction.viewOf(scope, operation).borrowed());
     }
 
     private synchronized Optional<Transaction.Status> latest(RawDocument lsid) {
@@ -123,7 +125,7 @@ public final class Transactions {
             }
             Transaction transaction = first ? start(parts, term, id, statement) : resume(sessions, id);
             running.put(operation.id(), new Running(operation, transaction));
-            int changesBefore = transaction.changes().soFar().size();
+            transaction.changes().atStep(ParticipantOptions.step(operation)); int changesBefore = transaction.changes().soFar().size();
             boolean continues = false;
             try {
                 RawDocument reply = statement.body().get();
@@ -333,7 +335,12 @@ public final class Transactions {
         }
     }
 
-    TransactionCounters counters() {
+    /** Returns the snapshot time of the oldest open transaction, or -1. */
+public long oldestSnapshot() { return open.values().stream().map(Transaction::snapshotTime).min(Long::compareUnsigned).orElse(-1L); }
+
+public int openCount() { return open.size(); }
+
+TransactionCounters counters() {
         return counters;
     }
 

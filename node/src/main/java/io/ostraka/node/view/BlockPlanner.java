@@ -51,7 +51,7 @@ final class BlockPlanner {
                 || query.limit() > 0
                 || query.hint().isPresent()
                 || !query.metadata().isEmpty()
-                || view.store().hasOverlay()) {
+                || view.store().isLayered(collection.ident())) {
             return Optional.empty();
         }
         BlockPlanner planner = new BlockPlanner(view, collection, selection);

@@ -25,14 +25,14 @@ public final class LaidChanges {
                     overlay.put(Family.RECORDS, new RecordStore(collection).key(id), document.toByteArray());
                 case Change.DeleteRecord(var collection, var id) ->
                     overlay.delete(Family.RECORDS, new RecordStore(collection).key(id));
-                case Change.PutEntry(var index, var key, var id) ->
+                case Change.PutEntry(var index, var key, var id, var _) ->
                     overlay.put(Family.INDEX, new IndexStore(index).key(key.bytes(), id), key.typeBits());
-                case Change.DeleteEntry(var index, var key, var id) ->
+                case Change.DeleteEntry(var index, var key, var id, var _) ->
                     overlay.delete(Family.INDEX, new IndexStore(index).key(key.bytes(), id));
                 case Change.OfCatalog(var inner) -> after = after.with(inner);
                 case Change.PutStamped _ ->
                     throw new IllegalStateException("only the server's own records get the time of their proposal");
-                case Change.Count _,
+                case Change.Count _, Change.EventStep _,
                         Change.Row _,
                         Change.DocumentRow _,
                         Change.TruncateOplog _,

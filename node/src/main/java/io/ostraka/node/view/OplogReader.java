@@ -1,7 +1,7 @@
 package io.ostraka.node.view;
 
-import io.ostraka.node.apply.Applier;
-import io.ostraka.node.change.OplogReference;
+import io.ostraka.node.apply.StateMachine;
+import io.ostraka.node.legacy.OplogReference;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.OplogRun;
 import io.ostraka.storage.Family;
@@ -30,21 +30,19 @@ public final class OplogReader implements AutoCloseable {
      * @param fromRow the first row's number within the proposal of that time
      */
     public OplogReader(View view, long fromTime, int fromRow) {
-        this(view, Applier.oplogKey(fromTime, fromRow), false);
+        this(view, OplogRow.key(fromTime, fromRow), false);
     }
 
     private OplogReader(View view, byte[] from, boolean backwards) {
         store = view.store();
-        rows = store.rows(Family.OPLOG, new byte[] {0}, new byte[] {
-            (byte) 0xFF, (byte) 0xFF, (byte) 0xFF, (byte) 0xFF, (byte) 0xFF
-        });
+        rows = store.rows(Family.OPLOG, new byte[] {0}, OplogRow.key(view.time() + 1, 0));
         this.from = from;
         this.backwards = backwards;
     }
 
     /** From the last row of a cluster time, or of the last before it, to the first of all. */
     public static OplogReader backwards(View view, long fromTime) {
-        return new OplogReader(view, Applier.oplogKey(fromTime, Integer.MAX_VALUE), true);
+        return new OplogReader(view, OplogRow.key(fromTime, Integer.MAX_VALUE), true);
     }
 
     /** The next row, if there is one in this View. */

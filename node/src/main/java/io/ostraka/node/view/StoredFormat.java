@@ -1,5 +1,6 @@
 package io.ostraka.node.view;
 
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.node.catalog.Catalog;
@@ -23,7 +24,7 @@ public final class StoredFormat {
             return view.find(Catalog.SET_CONFIG)
                     .flatMap(entry -> Lookup.byId(view, entry, KeyString.of(ID)))
                     .map(found -> found.document().toBson().getInt32("version").getValue())
-                    .orElse(Stamp.FIRST_FORMAT);
+                    .orElse(DataFormat.FIRST);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.ostraka.node.view;
 
+import io.ostraka.node.apply.CommitIndex;
+import io.ostraka.node.apply.PastState;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.Namespace;
@@ -58,7 +60,16 @@ public final class View implements AutoCloseable {
         return new View(store.under(overlay), other, learned, shown, closing);
     }
 
-    /** The transactions that are prepared and undecided in this snapshot. */
+    /** Returns the state at a time, which takes this one's place, unless its history has expired. */
+Optional<View> at(long time) { return Long.compareUnsigned(time, time()) >= 0 ? Optional.of(this) : PastState.of(store, state, time).map(past -> new View(past.store(), past.state(), learned, shown, closing)); }
+
+/** Returns the earliest time that can be read. */
+public long historyStart() { return PastState.earliestTime(store, time()); }
+
+/** Whether a record that existed at a time may have been written since. */
+public boolean hasChangedSince(long time, ReadableCollection collection, RecordId id) { return Long.compareUnsigned(time, time()) < 0 && PastState.hasChanged(store, time, collection.ident(), id); }
+
+/** The transactions that are prepared and undecided in this snapshot. */
     public List<PreparedTransaction> prepared() {
         return state.prepared();
     }
@@ -103,7 +114,10 @@ public final class View implements AutoCloseable {
         return bytes == null ? Optional.empty() : Optional.of(RawDocument.of(bytes));
     }
 
-    /** The counters of a collection. */
+    /** Whether the counters match the documents. They include a prepared transaction only from when it was applied. */
+public boolean hasExactTotals() { return !CommitIndex.appliedLate(store, time()); }
+
+/** The counters of a collection. */
     public Totals totals(ReadableCollection collection) {
         return shown(collection)
                 .map(each -> each.totals(this))

@@ -3,10 +3,9 @@ package io.ostraka.node.view;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.AppliedState;
-import io.ostraka.node.apply.Applier;
+import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.apply.Progress;
-import io.ostraka.node.apply.SnapshotHistory;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.heat.KeySampler;
@@ -27,16 +26,16 @@ public final class Views {
     private static final int BLOCK_CACHE_HEAP_SHARE = 32;
 
     private final Engine engine;
-    private final Applier applier;
+    private final StateMachine machine;
     private final Learned learned;
 
     private volatile Map<Namespace, ShownCollection> shown = Map.of();
 
-    public Views(Engine engine, Applier applier) {
+    public Views(Engine engine, StateMachine machine) {
         this.engine = engine;
-        this.applier = applier;
+        this.machine = machine;
         learned = new Learned(
-                applier.keySampler(),
+                machine.statistics().keySampler(),
                 new IndexUses(),
                 new CollectionScans(),
                 new PlanCache(),
@@ -81,17 +80,17 @@ public final class Views {
 
     /** The catalog of now. For what belongs to documents read, take the View's. */
     public Catalog catalog() {
-        return applier.state().catalog();
+        return machine.state().catalog();
     }
 
     /** The cluster time of the last proposal applied. */
     public long time() {
-        return applier.state().time();
+        return machine.state().time();
     }
 
     /** The term of the last entry applied. */
     public long term() {
-        return applier.state().position().term();
+        return machine.state().position().term();
     }
 
     /**
@@ -105,12 +104,12 @@ public final class Views {
 
     /** Wakes those who wait for a time or for a change of the catalog. */
     public Progress progress() {
-        return applier.progress();
+        return machine.progress();
     }
 
     /** Whether nothing has been applied since a View was opened. */
     boolean isPresent(View view) {
-        return view.position().equals(applier.state().position());
+        return view.position().equals(machine.state().position());
     }
 
     /** The present state. Whatever was acknowledged before this call is in it. */
@@ -118,7 +117,7 @@ public final class Views {
         while (true) {
             ReadView store = engine.read();
             try {
-                Optional<AppliedState> state = applier.stateOf(store);
+                Optional<AppliedState> state = machine.stateOf(store);
                 if (state.isPresent()) {
                     View view = new View(store, state.get(), learned, shown, store::close);
                     store = null;
@@ -133,26 +132,19 @@ public final class Views {
         }
     }
 
-    public SnapshotHistory history() {
-        return applier.history();
-    }
+
 
     /** The transactions that are prepared and undecided now. */
     public List<PreparedTransaction> prepared() {
-        return applier.state().prepared();
+        return machine.state().prepared();
     }
 
-    /** The state of a time, where it is kept. The caller closes it. */
-    public Optional<View> at(long time) {
-        return history().acquire(time).map(snapshot -> {
-            AtomicBoolean closed = new AtomicBoolean();
-            return new View(snapshot.store(), snapshot.state(), learned, shown, () -> {
-                if (closed.compareAndSet(false, true)) {
-                    snapshot.release();
-                }
-            });
-        });
-    }
+/**
+ * Opens the state at a time, unless its history has expired. No write may still be applied at or before that time, except
+ * those of the result's prepared transactions. The caller closes it.
+ */
+public Optional<View> at(long time) { View now = open(); Optional<View> past = Optional.empty();
+try { past = now.at(time); return past; } finally { if (past.isEmpty()) { now.close(); } } }
 
     public KeySampler keySampler() {
         return learned.keys();

@@ -36,7 +36,9 @@ final class ChangeEvents {
 
     private final ChangeStreamRequest spec;
 
-    ChangeEvents(ChangeStreamRequest spec) {
+    private final int step;
+
+ChangeEvents(ChangeStreamRequest spec, int step) { this.step = step;
         this.spec = spec;
     }
 
@@ -55,7 +57,7 @@ final class ChangeEvents {
     }
 
     private ResumeToken token(OplogRow row, ResumeToken.Kind kind) {
-        return new ResumeToken(row.time(), spec.shard().orElse(""), row.number(), kind, 0);
+        return new ResumeToken(row.time(), step, spec.shard().orElse(""), row.number(), kind, 0);
     }
 
     /** Reports the no-op entry that the primary shard writes when a collection becomes sharded. */

@@ -1,5 +1,7 @@
 package io.ostraka.node.watch;
 
+import io.ostraka.node.prepared.ReadScope;
+import io.ostraka.node.prepared.PreparedReads;
 import static io.ostraka.core.error.ErrorCode.CHANGE_STREAM_HISTORY_LOST;
 import static io.ostraka.core.error.ErrorCode.INVALID_RESUME_TOKEN;
 
@@ -42,12 +44,11 @@ public final class ChangeStream implements OpenCursor {
     private record Pending(Optional<RawDocument> event, ResumeToken after) {}
 
     private final Views views;
-    private final ChangeEvents events;
+    private final ChangeStreamRequest request;
     private final Function<RawDocument, List<RawDocument>> rest;
     private final Deque<Pending> pending = new ArrayDeque<>();
     private int pendingBytes;
-    private long time;
-    private int row;
+    private EventLog.Position position;
     private final boolean ofCluster;
     private final ResumeToken shown;
     private boolean opened;
@@ -66,8 +67,7 @@ public final class ChangeStream implements OpenCursor {
      *     InvalidResumeToken if it is to begin at an event of another stream
      */
     public static ChangeStream open(
-            Views views, ChangeStreamRequest request, Function<RawDocument, List<RawDocument>> rest) {
-        try (View view = views.open()) {
+            Views views, ChangeStreamRequest request, Function<RawDocument, List<RawDocument>> rest, Operation operation) { try (View view = views.open()) {
             request.collection().ifPresent(name -> {
                 Namespace namespace = new Namespace(request.database().orElseThrow(), name);
                 view.find(namespace).ifPresent(CollectionEntry::checkIsCollection);
@@ -84,6 +84,8 @@ public final class ChangeStream implements OpenCursor {
             }
             ChangeStream stream = new ChangeStream(views, request, rest, start);
             stream.checkKept(view);
+// A read that follows must see each transaction whose events precede the stream.
+PreparedReads.await(views, start.time(), ReadScope.of(request::concerns), operation);
             return stream;
         }
     }
@@ -95,25 +97,15 @@ public final class ChangeStream implements OpenCursor {
             ResumeToken start) {
         this.views = views;
         this.rest = rest;
-        events = new ChangeEvents(request);
+        this.request = request;
         ofCluster = request.shard().isPresent();
         shown = start;
         reached = start;
-        switch (start.kind()) {
-            // The row is read again: an event may have followed, or fragments of it.
-            case EVENT -> {
-                time = start.time();
-                row = start.row();
-            }
-            case INVALIDATE -> {
-                time = start.time();
-                row = start.row() + 1;
-            }
-            case HIGH_WATER -> {
-                time = start.time() + 1;
-                row = 0;
-            }
-        }
+        position = switch (start.kind()) {
+// The entry is read again, because another event or more fragments may follow from it.
+case EVENT -> new EventLog.Position(start.time(), start.step(), start.row());
+case INVALIDATE -> new EventLog.Position(start.time(), start.step(), start.row() + 1);
+case HIGH_WATER -> new EventLog.Position(start.time() + 1, 0, 0); };
     }
 
     @Override
@@ -166,41 +158,25 @@ public final class ChangeStream implements OpenCursor {
         return ended || batch.isFull();
     }
 
-    /** Reads what is new up to the first events; answers up to which time it has looked. */
-    private long read(Operation operation) {
-        if (failed.isPresent()) {
-            return time;
-        }
-        try (View view = views.open();
-                OplogReader reader = new OplogReader(view, time, row)) {
-            checkKept(view);
-            Optional<OplogRow> next = reader.next();
-            while (next.isPresent()) {
-                operation.checkAlive();
-                try {
-                    show(next.get(), view);
-                } catch (CommandException refused) {
-                    failed = Optional.of(refused);
-                    return view.time();
-                }
-                time = next.get().time();
-                row = next.get().number() + 1;
-                if (pending.size() >= AHEAD_EVENTS || pendingBytes >= AHEAD_BYTES || ended) {
-                    return view.time();
-                }
-                next = reader.next();
-            }
-            if (Long.compareUnsigned(view.time(), time) >= 0) {
-                time = view.time() + 1;
-                row = 0;
-                pending.add(new Pending(Optional.empty(), ResumeToken.highWater(view.time())));
-            }
-            return view.time();
-        }
-    }
+/** Reads the next events, and returns the time of the snapshot that it has examined. */
+private long read(Operation operation) {
+if (failed.isPresent()) { return position.time(); }
+try (View view = views.open(); EventLog log = new EventLog(view, position, finalTime(view))) {
+checkKept(view);
+for (EventLog.Entry entry = log.next(); entry != null; entry = log.next()) {
+operation.checkAlive();
+try { show(entry, view); } catch (CommandException error) { failed = Optional.of(error); return view.time(); }
+position = entry.following();
+if (pending.size() >= AHEAD_EVENTS || pendingBytes >= AHEAD_BYTES || ended) { return view.time(); } }
+long end = finalTime(view);
+if (Long.compareUnsigned(end, position.time()) >= 0) { position = new EventLog.Position(end + 1, 0, 0); pending.add(new Pending(Optional.empty(), ResumeToken.highWater(end))); }
+return view.time(); } }
+
+/** Returns the time up to which no event can be added. A prepared transaction can commit at its prepare time. */
+private long finalTime(View view) { return view.prepared().stream().filter(each -> each.wroteAny(request::concerns)).map(each -> each.time() - 1).min(Long::compareUnsigned).orElse(view.time()); }
 
     private void checkKept(View view) {
-        if (Long.compareUnsigned(time, view.oplogFrom()) < 0) {
+        if (Long.compareUnsigned(position.time(), view.oplogFrom()) < 0) {
             throw CHANGE_STREAM_HISTORY_LOST
                     .because(
                             "Resume of change stream was not possible, as the resume point may no longer be in the oplog.")
@@ -208,8 +184,8 @@ public final class ChangeStream implements OpenCursor {
         }
     }
 
-    private void show(OplogRow of, View view) {
-        ChangeEvents.Shown made = events.of(of, view);
+    private void show(EventLog.Entry entry, View view) {
+        ChangeEvents.Shown made = new ChangeEvents(request, entry.step()).of(entry.row(), view);
         for (RawDocument event : made.events()) {
             ResumeToken token = ResumeToken.of(event.find("_id").document());
             if (isShown(token)) {

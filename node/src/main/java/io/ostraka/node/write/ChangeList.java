@@ -1,5 +1,6 @@
 package io.ostraka.node.write;
 
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -38,7 +39,7 @@ public final class ChangeList {
     private final Set<CatalogChange.AddMultikey> multikeys = new HashSet<>();
     private final Effects effects = new Effects();
     private final long wallMillis;
-    private final boolean moved;
+    private final boolean moved; private final boolean versioned;
     private final Optional<SharedHeaders> headers;
     private Optional<OplogRow.Statement> statement = Optional.empty();
     private boolean replaces;
@@ -48,7 +49,7 @@ public final class ChangeList {
     private long bytes;
     private int records;
     private Optional<ProposalCodec.Draft> draft = Optional.empty();
-    private int drafted;
+    private int drafted; private int pendingStep;
     private boolean addsUserData;
     private boolean addsMetadata;
     private boolean ofServer;
@@ -56,10 +57,9 @@ public final class ChangeList {
     /**
      * @param wallMillis for the oplog rows
      * @param moved whether the mover writes: its rows are marked
-     * @param oplogRuns whether the data format allows oplog entries to share a header
+     * @param format the data format version that may be written
      */
-    public ChangeList(long wallMillis, boolean moved, boolean oplogRuns) {
-        headers = oplogRuns ? Optional.of(new SharedHeaders(wallMillis, moved)) : Optional.empty();
+    public ChangeList(long wallMillis, boolean moved, int format) { versioned = DataFormat.VERSIONED_PROPOSALS.isAllowedIn(format); headers = DataFormat.OPLOG_RUNS.isAllowedIn(format) ? Optional.of(new SharedHeaders(wallMillis, moved)) : Optional.empty();
         this.wallMillis = wallMillis;
         this.moved = moved;
     }
@@ -122,7 +122,12 @@ public final class ChangeList {
         operators = edit.operators();
     }
 
-    /** Rows that follow are of this statement. */
+    /** Sets the position of the following oplog entries within a routed transaction; 0 if it is unknown. */
+public void atStep(int step) { pendingStep = versioned ? step : 0; }
+
+private void markStep() { if (pendingStep > 0) { changes.add(new Change.EventStep(pendingStep)); pendingStep = 0; } }
+
+/** Rows that follow are of this statement. */
     public void under(Optional<OplogRow.Statement> of) {
         statement = of;
     }
@@ -155,7 +160,7 @@ public final class ChangeList {
 
     /** The same for one whose last field is to be the time of the proposal. */
     public void bookStamped(CollectionEntry collection, RecordId id, RawDocument document, List<DocumentKeys> keys) {
-        changes.add(new Change.PutStamped(collection.ident(), id, document));
+        changes.add(new Change.PutStamped(collection.ident(), id, document, versioned));
         bytes += document.size() + 16;
         keys.forEach(each -> add(collection, each, each.keys(), id));
         // It is counted where its last field is known.
@@ -268,10 +273,10 @@ public final class ChangeList {
                 add(collection, now, List.of(), id);
                 continue;
             }
-            Map<KeyString, byte[]> oldTypes = new HashMap<>();
+            Map<KeyString, byte[]> oldTypes = new HashMap<>(); Map<KeyString, byte[]> newTypes = new HashMap<>(); now.keys().forEach(key -> newTypes.put(key, key.typeBits()));
             for (KeyString key : old) {
                 oldTypes.put(key, key.typeBits());
-                if (!now.keys().contains(key)) {
+                if (!Arrays.equals(newTypes.get(key), key.typeBits())) {
                     remove(now, key, id);
                 }
             }
@@ -373,7 +378,7 @@ public final class ChangeList {
         changes.add(lease);
     }
 
-    private void row(OplogRow.Header header) {
+    private void row(OplogRow.Header header) { markStep();
         changes.add(new Change.Row(header.toRaw(), -1, Optional.empty()));
         bytes += 256;
     }
@@ -386,7 +391,7 @@ public final class ChangeList {
             int after,
             Optional<RawDocument> before,
             Optional<RawDocument> update) {
-        Effect.ofWrite(collection.namespace(), keyFrom).ifPresent(effects::add);
+        markStep(); Effect.ofWrite(collection.namespace(), keyFrom).ifPresent(effects::add);
         boolean keeps = collection.preImages() || collection.showsPreImages();
         Optional<RawDocument> image = keeps ? before : Optional.empty();
         bytes += 128
@@ -465,7 +470,7 @@ public final class ChangeList {
 
     private void add(CollectionEntry collection, DocumentKeys keys, Collection<KeyString> fresh, RecordId id) {
         for (KeyString key : fresh) {
-            changes.add(new Change.PutEntry(keys.index().ident(), key, id));
+            changes.add(new Change.PutEntry(keys.index().ident(), key, id, versioned && keys.index().isReady()));
             bytes += key.bytes().length + 24L;
         }
         if ((keys.multikey() & ~keys.index().multikey()) != 0) {
@@ -478,7 +483,7 @@ public final class ChangeList {
     }
 
     private void remove(DocumentKeys keys, KeyString key, RecordId id) {
-        changes.add(new Change.DeleteEntry(keys.index().ident(), key, id));
+        changes.add(new Change.DeleteEntry(keys.index().ident(), key, id, versioned && keys.index().isReady()));
         bytes += key.bytes().length + 24L;
     }
 

@@ -1,5 +1,6 @@
 package io.ostraka.node.write;
 
+import io.ostraka.core.format.DataFormat;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 
 import io.ostraka.core.error.CommandException;
@@ -161,7 +162,7 @@ public final class Proposer {
 
     /** Replicates an empty write, which fails if another member has become primary. */
     public void confirmLeadership(LockTables locks, Operation operation) {
-        propose(locks.begin(), new ChangeList(0, false, false), operation, _ -> {});
+        propose(locks.begin(), new ChangeList(0, false, DataFormat.FIRST), operation, _ -> {});
     }
 
     /** Every write passes through here, so this is where the disk reserve holds. */

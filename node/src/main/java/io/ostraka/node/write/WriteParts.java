@@ -1,5 +1,6 @@
 package io.ostraka.node.write;
 
+import java.util.function.IntSupplier;
 import io.ostraka.command.request.CollectionUuid;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -28,7 +29,7 @@ import java.util.function.BooleanSupplier;
  * @param clock for oplog rows
  * @param ids for new {@code _id}s and UUIDs
  * @param spill where index builds sort
- * @param oplogRuns whether the data format allows oplog entries to share a header
+ * @param format the data format version that may be written
  * @param keepsTimestamps whether timestamps of zero are stored as they are
  * @param unseen whether change streams skip what is written
  */
@@ -43,7 +44,7 @@ public record WriteParts(
         Clock clock,
         Ids ids,
         SpillSpace spill,
-        BooleanSupplier oplogRuns,
+        IntSupplier format,
         boolean keepsTimestamps,
         boolean unseen) {
     /** Lets a retryable write abort the older transaction of its session, or fail if it reuses its txnNumber. */
@@ -71,7 +72,7 @@ public record WriteParts(
                         clock,
                         ids,
                         spill,
-                        oplogRuns,
+                        format,
                         timestamps,
                         unseen)
                 : this;
@@ -90,7 +91,7 @@ public record WriteParts(
                 clock,
                 ids,
                 spill,
-                oplogRuns,
+                format,
                 keepsTimestamps,
                 true);
     }
@@ -110,7 +111,7 @@ public record WriteParts(
     }
 
     public ChangeList changes() {
-        return new ChangeList(clock.wallMillis(), unseen, oplogRuns.getAsBoolean());
+        return new ChangeList(clock.wallMillis(), unseen, format.getAsInt());
     }
 
     /** Checks that a write may run on this collection. The caller holds the collection lock. */

@@ -1,5 +1,9 @@
 package io.ostraka.node.apply;
 
+import io.ostraka.node.view.Views;
+import io.ostraka.node.view.View;
+import java.util.stream.Stream;
+import io.ostraka.node.change.DocumentSum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawBuilder;
@@ -35,52 +39,46 @@ class BatchTimesTest {
     private static final Change STAMPED = new Change.PutStamped(
             COLLECTION.ident(),
             RecordId.of(1),
-            new RawBuilder().put("_id", 1).put("time", new BsonTimestamp(0)).build());
+            new RawBuilder().put("_id", 1).put("time", new BsonTimestamp(0)).build(), false);
 
     private final StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
     private LogPosition position = LogPosition.start(INCARNATION);
     private Engine engine;
-    private Applier applier;
+    private StateMachine machine;
 
     @BeforeEach
     void open(@TempDir Path root) {
-        engine = Engine.open(root.resolve("db"), resources, Engine.Journal.SYNCED);
-        applier = Applier.open(engine, new HybridClock(Clock.SYSTEM), INCARNATION);
-        applier.apply(List.of(entry(10, new Change.OfCatalog(new CatalogChange.Create(COLLECTION)))));
+        engine = Engine.open(root.resolve("db"), resources);
+        machine = StateMachine.open(engine, new HybridClock(Clock.SYSTEM), INCARNATION);
+        machine.apply(List.of(entry(10, new Change.OfCatalog(new CatalogChange.Create(COLLECTION)))));
     }
 
     @AfterEach
     void close() {
-        applier.close();
+        machine.close();
         engine.close();
         resources.close();
     }
 
     @Test
     void eachWriteHasItsOwnTimeAndIsVisibleAtIt() {
-        assertThat(applier.apply(List.of(entry(20), entry(30), entry(25)))).containsExactly(30L, 31L, 32L);
-        assertThat(stateAt(29)).isEqualTo(10);
-        assertThat(stateAt(30)).isEqualTo(32);
+        assertThat(machine.apply(List.of(entry(20), entry(30), entry(25)))).containsExactly(30L, 31L, 32L);
+        assertThat(countAt(29)).isEqualTo(1);
+        assertThat(countAt(30)).isEqualTo(2);
     }
 
     @Test
-    void aBatchWithACommitTimeTakesEffectAtThatTime() {
+    void aBatchWithACommitOfAnEarlierFormatTakesEffectAtOnce() {
         List<LogEntry> batch = List.of(entry(30), entry(30, STAMPED), entry(30));
-        assertThat(applier.apply(batch)).containsExactly(32L, 32L, 32L);
-        assertThat(stateAt(31)).isEqualTo(10);
-        assertThat(stateAt(32)).isEqualTo(32);
+        assertThat(machine.apply(batch)).containsExactly(32L, 32L, 32L);
+        assertThat(countAt(31)).isEqualTo(1);
+        assertThat(countAt(32)).isEqualTo(5);
         RedoRecord record = new RedoRecord(10, 32, batch);
         assertThat(record.upTo(31)).isEmpty();
         assertThat(record.upTo(32)).contains(record);
     }
 
-    @Test
-    void aVoidBatchKeepsTheSnapshots() {
-        applier.apply(List.of(entry(30), entry(30)));
-        applier.apply(List.of(new LogEntry(position.next(2), 1, entry(40).proposal())));
-        assertThat(applier.history().size()).isEqualTo(2);
-        assertThat(stateAt(30)).isEqualTo(31);
-    }
+
 
     @Test
     void aRestoreStopsWithinABatchAndKeepsItsTimes() {
@@ -89,17 +87,13 @@ class BatchTimesTest {
         assertThat(record.upTo(30).orElseThrow().entries()).hasSize(1);
         RedoRecord prefix = record.upTo(31).orElseThrow();
         assertThat(prefix.time()).isEqualTo(31);
-        assertThat(applier.apply(prefix.entries())).containsExactly(30L, 31L);
+        assertThat(machine.apply(prefix.entries())).containsExactly(30L, 31L);
     }
 
-    private long stateAt(long time) {
-        SnapshotHistory.Snapshot snapshot = applier.history().acquire(time).orElseThrow();
-        snapshot.release();
-        return snapshot.state().time();
-    }
+private long countAt(long time) { try (View view = new Views(engine, machine).at(time).orElseThrow()) { return view.totals(COLLECTION).documents(); } }
 
     private LogEntry entry(long reading, Change... changes) {
         position = position.next(1);
-        return new LogEntry(position, 1, ProposalCodec.encode(new Proposal(reading, List.of(changes))));
+        return new LogEntry(position, 1, ProposalCodec.encode(new Proposal(reading, Stream.concat(Stream.of(changes), Stream.of(new Change.Count(1, new DocumentSum(1, 0, 0), DocumentSum.NONE))).toList())));
     }
 }

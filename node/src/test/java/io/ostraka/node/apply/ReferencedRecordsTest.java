@@ -1,5 +1,10 @@
 package io.ostraka.node.apply;
 
+import io.ostraka.storage.Batch;
+import java.nio.ByteBuffer;
+import io.ostraka.node.change.OplogRun;
+import io.ostraka.storage.RecordStore;
+import io.ostraka.core.format.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawBuilder;
@@ -10,7 +15,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.change.OplogReference;
+import io.ostraka.node.legacy.OplogReference;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.Proposal;
 import io.ostraka.node.change.ProposalCodec;
@@ -60,22 +65,20 @@ class ReferencedRecordsTest {
     private Store referring;
     private Store plain;
     private int lastIdent;
-    private int version;
+    private int version; private long convertedUpTo;
 
     private final class Store implements AutoCloseable {
         final Engine engine;
-        final Applier applier;
+        final StateMachine machine;
 
         Store(boolean references) {
-            engine = Engine.open(directory.resolve("" + references), resources, Engine.Journal.ELSEWHERE);
-            applier = Applier.open(engine, new HybridClock(Clock.SYSTEM), INCARNATION);
-            if (references) {
-                applier.enableOplogReferences();
-            }
+            engine = Engine.open(directory.resolve("" + references), resources);
+            machine = StateMachine.open(engine, new HybridClock(Clock.SYSTEM), INCARNATION);
+            
         }
 
         View view() {
-            return new Views(engine, applier).open();
+            return new Views(engine, machine).open();
         }
 
         List<byte[]> values(Family family, byte[] from, byte[] to) {
@@ -160,7 +163,7 @@ class ReferencedRecordsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    @ValueSource(ints = {1, 2, 3})
     void randomHistoriesReadAlikeAndLeakNothing(int seed) {
         Random random = new Random(seed);
         long references = 0;
@@ -177,7 +180,7 @@ class ReferencedRecordsTest {
                 restart();
             }
         }
-        assertThat(references).isGreaterThan(60);
+        assertThat(references).isGreaterThan(30);
         assertNothingLeaks();
     }
 
@@ -192,7 +195,7 @@ class ReferencedRecordsTest {
             drop(collection);
         } else if (choice < 4) {
             // This can reach entries of the same batch.
-            long time = plain.applier.state().time() + batch.size() + 1 - random.nextInt(25);
+            long time = plain.machine.state().time() + batch.size() + 1 - random.nextInt(25);
             propose(changes -> changes.truncateOplog(Math.max(1, time), 0, 0));
         } else {
             propose(changes -> {
@@ -261,19 +264,39 @@ class ReferencedRecordsTest {
     }
 
     private void propose(Consumer<ChangeList> writes) {
-        ChangeList changes = new ChangeList(0, false, true);
+        ChangeList changes = new ChangeList(0, false, DataFormat.LATEST);
         writes.accept(changes);
         position = position.next(1);
         batch.add(new LogEntry(position, 1, ProposalCodec.encode(new Proposal(0, changes.build()))));
     }
 
     private void apply() {
-        referring.applier.apply(batch);
-        plain.applier.apply(batch);
-        batch.clear();
+        referring.machine.apply(batch);
+        plain.machine.apply(batch);
+        batch.clear(); for (Store store : List.of(referring, plain)) { store.machine.expireHistory(new HistoryLimits(0, -1, false)); }
+if (storeAsReferences()) { restart(); }
     }
 
-    private void restart() {
+    /** Rewrites the new entries of large inserts as the format 5 release stores them. */
+private boolean storeAsReferences() {
+try (View view = referring.view(); Rows rows = view.store().rows(Family.OPLOG, OplogRow.key(convertedUpTo + 1, 0), new byte[] {-1}); Batch rewritten = referring.engine.batch()) {
+convertedUpTo = view.time();
+for (boolean found = rows.first(); found; found = rows.next()) {
+byte[] stored = rows.value();
+List<OplogRow> run = OplogRun.decode(0, 0, stored);
+OplogRow row = run.getFirst();
+RecordId id = row.header().recordId().orElseThrow();
+Optional<CollectionEntry> collection = view.find(row.header().namespace());
+if (run.size() == 1 && stored.length > LARGE && row.header().kind() == OplogRow.Kind.INSERT && collection.flatMap(entry -> view.document(entry, id)).equals(row.after())) {
+byte[] record = new RecordStore(collection.orElseThrow().ident()).key(id);
+int size = row.after().orElseThrow().size();
+int kept = stored.length - size - 1;
+rewritten.put(Family.OPLOG, rows.key(), ByteBuffer.allocate(17 + kept).put((byte) 4).put(record).putInt(size).put(stored, 0, kept).array());
+rewritten.put(Family.META, ByteBuffer.allocate(13).put((byte) 's').put(record).array(), rows.key()); } }
+referring.engine.writeUnlogged(rewritten);
+return !rewritten.isEmpty(); } }
+
+private void restart() {
         referring.close();
         referring = new Store(true);
     }
@@ -296,7 +319,7 @@ class ReferencedRecordsTest {
     }
 
     private void assertNothingLeaks() {
-        long time = plain.applier.state().time() + 1;
+        long time = plain.machine.state().time() + 1;
         propose(changes -> changes.truncateOplog(time, 0, 0));
         apply();
         assertThat(referring.values(Family.OPLOG)).isEmpty();

@@ -43,7 +43,7 @@ public final class RoutedTransaction {
     private final Set<ShardId> writers = new LinkedHashSet<>();
     private final ReentrantLock lock = new ReentrantLock();
     private ParticipantOptions options;
-    private boolean canPrepare = true;
+    private boolean canPrepare = true; private int steps;
     private Optional<CommandException> failure = Optional.empty();
     private volatile State state = State.OPEN;
 
@@ -133,7 +133,7 @@ public final class RoutedTransaction {
                 statement.element(field);
             }
         }
-        options.addTo(id.addTo(statement));
+        options.addTo(id.addTo(statement), ++steps);
         if (participants.add(shard)) {
             statement.put("startTransaction", true);
         }

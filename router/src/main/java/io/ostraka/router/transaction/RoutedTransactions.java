@@ -63,7 +63,8 @@ public final class RoutedTransactions {
         if (concern.get("atClusterTime") instanceof BsonTimestamp at) {
             return new ParticipantOptions(ParticipantOptions.Snapshot.EXACT, at.getValue(), Optional.empty());
         }
-        BsonTimestamp least = time.operationTime();
+        // The cluster time includes the one that the driver sent, and so its writes through other routers.
+BsonTimestamp least = time.clusterTime();
         if (concern.get("afterClusterTime") instanceof BsonTimestamp after && after.compareTo(least) > 0) {
             least = after;
         }

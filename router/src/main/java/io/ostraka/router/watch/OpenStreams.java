@@ -92,11 +92,7 @@ public final class OpenStreams {
         if (start.kind() == ResumeToken.Kind.HIGH_WATER) {
             return start;
         }
-        int order = new ResumeToken(start.time(), shard.name(), start.row(), start.kind(), start.fragment())
-                .compareTo(start);
-        if (order != 0) {
-            return ResumeToken.highWater(order < 0 ? start.time() : start.time() - 1);
-        }
+        if (!shard.name().equals(start.shard())) { return start.on(shard.name()); }
         return finishedHere && start.fragment() > 0 ? start.before() : start;
     }
 

@@ -182,12 +182,7 @@ final class TransactionCoordinator {
         operation.options().writeConcern().ifPresent(concern -> command.put("writeConcern", concern));
         List<RawDocument> replies =
                 shards.runOnAll(shards.existing(participants, operation), command.build(), operation);
-        // The participants' change events are later than the commit time.
-        for (RawDocument reply : replies) {
-            if (reply.get("operationTime") instanceof BsonTimestamp applied) {
-                operation.writes().advanceTime(applied.getValue());
-            }
-        }
+        commitTime.ifPresent(time -> operation.writes().advanceTime(time.getValue()));
         return replies.stream()
                 .map(reply -> reply.find("writeConcernError"))
                 .filter(Objects::nonNull)

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.catalog;
 
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.storage.Stamp;
 import java.util.ArrayList;
@@ -55,6 +56,6 @@ public final class MemoryStore implements CatalogStore {
 
     @Override
     public int formatVersion() {
-        return Stamp.FORMAT;
+        return DataFormat.LATEST;
     }
 }

@@ -1,5 +1,6 @@
 package io.ostraka.node.command.analyzer;
 
+import io.ostraka.core.format.DataFormat;
 import static io.ostraka.command.dispatch.CommandRequirements.Kind.READ;
 import static io.ostraka.command.dispatch.CommandRequirements.Kind.WRITE;
 
@@ -40,7 +41,7 @@ public final class AnalyzerCommands {
     public static final SourceStage LIST_STAGE = (opened, namespace, options, operation) ->
             SampleStore.list(opened.view(), AnalyzerRequests.listed(namespace, options), operation);
 
-    private static final int MIN_FORMAT_VERSION = 2;
+
 
     private final SnapshotOpener opener;
     private final Views views;
@@ -129,10 +130,10 @@ public final class AnalyzerCommands {
 
     private BsonDocument configure(AnalyzerRequests.Configure request, BsonBinary uuid, Operation operation) {
         rejectOnShard(operation);
-        if (formatVersion.getAsInt() < MIN_FORMAT_VERSION) {
+        if (!DataFormat.QUERY_SAMPLING.isAllowedIn(formatVersion.getAsInt())) {
             throw ErrorCode.ILLEGAL_OPERATION.because(
                     "configureQueryAnalyzer needs data format %d; finish the upgrade with setFeatureCompatibilityVersion",
-                    MIN_FORMAT_VERSION);
+                    DataFormat.QUERY_SAMPLING.since());
         }
         String namespace = request.namespace().toString();
         boolean start = request.samplesPerSecond().isPresent();

@@ -1,5 +1,6 @@
 package io.ostraka.node.command.index;
 
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
@@ -37,7 +38,7 @@ public final class IndexSpecs {
                 throw ErrorCode.INVALID_OPTIONS.because(
                         "%s is a time-series collection, which can have neither unique nor text indexes", namespace);
             }
-            if (definition.unique() && !definition.isOrdered() && formatVersion < 2) {
+            if (definition.unique() && !definition.isOrdered() && !DataFormat.UNIQUE_UNORDERED_INDEXES.isAllowedIn(formatVersion)) {
                 throw ErrorCode.CANNOT_CREATE_INDEX.because(
                         "Unique text and geospatial indexes need data format 2; finish the upgrade of this replica set first");
             }

@@ -1,5 +1,6 @@
 package io.ostraka.node.command.maintenance;
 
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.spec.BackupSpecs;
@@ -99,7 +100,7 @@ public final class BackupCommands {
         if (request.seconds() > MAX_LEASE_SECONDS) {
             throw ErrorCode.BAD_VALUE.because("A backup lease lasts at most %d seconds", MAX_LEASE_SECONDS);
         }
-        if (set.format().current() == Stamp.FIRST_FORMAT) {
+        if (!DataFormat.REDO_LOG.isAllowedIn(set.format().current())) {
             throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
                     "Online backup needs data format 2. Finish the upgrade with setFeatureCompatibilityVersion, then retry.");
         }

@@ -31,14 +31,14 @@ import java.util.Arrays;
 public final class CompactCommand extends DeclaredCommand<CompactCommand.Request> {
     record Request(Namespace namespace, boolean dryRun, long targetMegabytes) {}
 
-    private final Views views;
+    
     private final Engine engine;
     private final SnapshotOpener reading;
 
-    public CompactCommand(SnapshotOpener reading, Views views, Engine engine) {
+    public CompactCommand(SnapshotOpener reading, Engine engine) {
         super(AdminSpecs.COMPACT.withParser(CompactCommand::parseRequest));
         this.reading = reading;
-        this.views = views;
+        
         this.engine = engine;
     }
 
@@ -63,7 +63,7 @@ public final class CompactCommand extends DeclaredCommand<CompactCommand.Request
                     .put("note", "RocksDB cannot estimate the space that a compaction would free")
                     .build();
         }
-        views.history().discardPast();
+        
         long freed = compact(engine, collection, request.targetMegabytes, operation);
         return new RawBuilder().put("bytesFreed", Math.max(0, freed)).build();
     }

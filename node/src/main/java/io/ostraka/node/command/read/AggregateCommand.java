@@ -1,5 +1,7 @@
 package io.ostraka.node.command.read;
 
+import io.ostraka.node.prepared.ReadScope;
+import io.ostraka.node.prepared.PreparedReads;
 import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW;
 import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 import static io.ostraka.core.error.ErrorCode.UNRECOGNIZED_STAGE;
@@ -142,7 +144,7 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
                 context,
                 (id, fragment) -> ResumeToken.of(id).fragment(fragment).toRaw());
 
-        ChangeStream stream = ChangeStream.open(views, watched, rest::apply);
+        ChangeStream stream = ChangeStream.open(views, watched, rest::apply, operation);
         return cursors.open(
                 stream,
                 request.namespace(),
@@ -156,7 +158,7 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         operation.checkMayOutput();
         Variables variables = Variables.of(request.let(), contexts.create(new DocumentCursor.Puller(operation)));
         Pipeline pipeline = Pipeline.optimized(request.pipeline(), variables);
-        try (DocumentStream documents = cursor(request.withoutLast(), operation).documents()) {
+        PreparedReads.await(views, PreparedReads.ANY_TIME, ReadScope.of(each -> pipeline.readsOthers() || each.toString().equals(request.namespace())), operation); try (DocumentStream documents = cursor(request.withoutLast(), operation).documents()) {
             output.write(
                     pipeline.writer().orElseThrow(),
                     request.database(),
@@ -204,7 +206,7 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
                             ? "an empty pipeline"
                             : request.pipeline().getFirst().firstName());
         }
-        SnapshotOpener.Opened opened = open(reading, request, pipeline.readsOthers(), operation);
+        SnapshotOpener.Opened opened = open(request, pipeline, plain, operation);
         RunContext context = ForeignReads.in(operation, opened.view(), request.database(), plain);
         try {
             if (pipeline.readsOthers()) {
@@ -217,14 +219,20 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         }
     }
 
-    static SnapshotOpener.Opened open(
+    private SnapshotOpener.Opened open(AggregateRequest request, Pipeline pipeline, RunContext context, Operation operation) {
+if (!pipeline.readsOthers() && !pipeline.stages().isEmpty() && pipeline.stages().getFirst() instanceof Stage.Match match) {
+Namespace namespace = new Namespace(request.database(), request.collection().orElseThrow());
+return reading.open(operation, namespace, ReadScope.of(namespace, match.filter(), () -> context)); }
+return open(reading, request, pipeline.readsOthers(), operation); }
+
+static SnapshotOpener.Opened open(
             SnapshotOpener reading, AggregateRequest request, boolean readsOthers, Operation operation) {
         if (request.collection().isEmpty()) {
-            return new SnapshotOpener.Opened(reading.view(operation, _ -> readsOthers), Optional.empty());
+            return new SnapshotOpener.Opened(reading.view(operation, ReadScope.of(_ -> readsOthers)), Optional.empty());
         }
         Namespace namespace =
                 new Namespace(request.database(), request.collection().get());
-        return reading.open(operation, namespace, each -> readsOthers || each.equals(namespace));
+        return reading.open(operation, namespace, ReadScope.of(each -> readsOthers || each.equals(namespace)));
     }
 
     private DocumentStream stream(

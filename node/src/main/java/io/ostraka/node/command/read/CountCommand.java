@@ -1,5 +1,6 @@
 package io.ostraka.node.command.read;
 
+import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.command.request.CountRequest;
@@ -46,7 +47,7 @@ public final class CountCommand extends DeclaredCommand<CountRequest> {
             }
         }
         try (SnapshotOpener.Opened opened =
-                reading.open(operation, new Namespace(request.database(), request.collection()))) {
+                reading.open(operation, namespace, ReadScope.of(namespace, query.filter(), () -> reading.context(operation).with(query.collation())))) {
             long n = opened.collection()
                     .map(collection -> count(opened, collection, query, operation))
                     .orElse(0L);
@@ -63,7 +64,7 @@ public final class CountCommand extends DeclaredCommand<CountRequest> {
 
     private long count(
             SnapshotOpener.Opened opened, ReadableCollection collection, FindQuery query, Operation operation) {
-        if (query.filter().isEverything() && query.hint().isEmpty()) {
+        if (query.filter().isEverything() && query.hint().isEmpty() && opened.view().hasExactTotals()) {
             return opened.view().totals(collection).owned();
         }
         Selection selection = Selection.of(query, reading.context(operation).with(query.collation()));

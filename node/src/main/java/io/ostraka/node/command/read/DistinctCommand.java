@@ -1,5 +1,6 @@
 package io.ostraka.node.command.read;
 
+import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.AggregateRequest;
 import io.ostraka.command.request.DistinctRequest;
@@ -53,8 +54,8 @@ public final class DistinctCommand extends DeclaredCommand<DistinctRequest> {
     }
 
     private RawDocument collect(
-            DistinctRequest request, Operation operation, Selection selection, DistinctValues values) {
-        if (reading.view(operation, new Namespace(request.database(), request.collection()))
+            DistinctRequest request, Operation operation, Selection selection, DistinctValues values) { Namespace namespace = new Namespace(request.database(), request.collection());
+        if (reading.view(operation, namespace)
                 .isPresent()) {
             try (DocumentStream shown = aggregate.documents(AggregateRequest.of(request), operation)) {
                 for (RawDocument document = shown.next(); document != null; document = shown.next()) {
@@ -64,7 +65,7 @@ public final class DistinctCommand extends DeclaredCommand<DistinctRequest> {
             return values.reply();
         }
         try (SnapshotOpener.Opened opened =
-                reading.open(operation, new Namespace(request.database(), request.collection()))) {
+                reading.open(operation, namespace, ReadScope.of(namespace, selection))) {
             if (opened.collection().isPresent()) {
                 try (Execution execution = selection.openDistinct(
                         opened.view(), opened.collection().get(), FieldPath.of(request.key()))) {

@@ -1,5 +1,6 @@
 package io.ostraka.node.command.read;
 
+import io.ostraka.node.prepared.ReadScope;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
 import io.ostraka.command.cursor.BatchReply;
@@ -76,8 +77,7 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
         if (tailed.isPresent()) {
             return keep(tail(request, tailed.get(), selection, puller, operation), request, operation);
         }
-        SnapshotOpener.Opened opened = reading.open(operation, namespace);
-        DocumentCursor cursor;
+        SnapshotOpener.Opened opened = reading.open(operation, namespace, ReadScope.of(namespace, selection)); DocumentCursor cursor;
         try {
             DocumentStream documents = opened.collection()
                     .map(collection -> documents(request, selection, opened.view(), collection))
@@ -139,8 +139,7 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
 
     /** Runs an {@code _id} lookup, or returns empty if a collation or multiple matches require a plan. */
     private Optional<RawDocument> byId(PointRead point, FindRequest request, Namespace namespace, Operation operation) {
-        try (SnapshotOpener.Opened opened = reading.open(operation, namespace)) {
-            Optional<ReadableCollection> collection = opened.collection();
+        try (SnapshotOpener.Opened opened = reading.open(operation, namespace, new ReadScope(namespace::equals, point::matches))) { Optional<ReadableCollection> collection = opened.collection();
             if (collection.isPresent() && !point.isFor(collection.get())) {
                 return Optional.empty();
             }

@@ -53,4 +53,6 @@ record PointRead(KeyString key, boolean text) {
                 .map(Lookup.Found::document)
                 .toList();
     }
+
+boolean matches(RawDocument document) { RawCursor id = document.find("_id"); return id != null && key.equals(KeyString.builder().add(id, false).build()); }
 }

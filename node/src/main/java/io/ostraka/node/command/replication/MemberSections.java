@@ -91,12 +91,7 @@ public final class MemberSections {
                 .append("oplogBytes", new BsonInt64(member.engine().estimatedBytes(Family.OPLOG)))
                 .append(
                         "openViews",
-                        new BsonInt32(Math.max(
-                                0,
-                                member.engine().openViews()
-                                        - member.views().history().size())))
-                .append(
-                        "retainedSnapshots",
-                        new BsonInt32(member.views().history().size()));
+                        new BsonInt32(member.engine().openViews()))
+.append("retainedSnapshots", new BsonInt32(member.transactions().openCount())).append("historyBytes", new BsonInt64(member.engine().estimatedBytes(Family.UNDO)));
     }
 }

@@ -274,9 +274,9 @@ public final class ReplicaSetCommands {
         return new BsonDocument("ok", new BsonInt32(1)).append("body", new BsonBinary(set.answer(request)));
     }
 
-    /** Retains a snapshot for a router's snapshot read. */
+    /** Routers of earlier releases send this before a snapshot read. */
     private BsonDocument keep(RetainSnapshotRequest request, Operation operation) {
-        reading.at(request.time(), operation).close();
+        reading.finalizeTime(request.time(), operation);
         return new BsonDocument();
     }
 

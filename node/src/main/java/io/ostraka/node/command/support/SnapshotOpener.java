@@ -1,5 +1,9 @@
 package io.ostraka.node.command.support;
 
+import io.ostraka.node.prepared.ReadScope;
+import org.rocksdb.Snapshot;
+import org.bson.BsonString;
+import io.ostraka.node.apply.PastState;
 import static io.ostraka.core.error.ErrorCode.EXCEEDED_TIME_LIMIT;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
@@ -73,26 +77,26 @@ public final class SnapshotOpener {
     private final Parts parts;
     private final Views views;
     private final PlacementGuard guard;
-    private final PreparedReads prepared;
+
 
     public SnapshotOpener(Parts parts) {
         this.parts = parts;
         views = parts.writes().views();
         guard = parts.writes().guard();
-        prepared = new PreparedReads(views);
+        
     }
 
     /** Opens a snapshot for a collection. The caller closes it. */
     public Opened open(Operation operation, Namespace namespace) {
-        return open(operation, namespace, namespace::equals);
+        return open(operation, namespace, ReadScope.of(namespace::equals));
     }
 
-    /** Opens a snapshot for a command that also reads the collections matching {@code concerned}. */
-    public Opened open(Operation operation, Namespace namespace, Predicate<Namespace> concerned) {
+    /** Opens a snapshot for a command that reads the documents of a scope. */
+    public Opened open(Operation operation, Namespace namespace, ReadScope scope) {
         operation.client().permit().check(namespace);
-        guard.arrive(operation, namespace);
+        if (!PastState.isVersioned(namespace) && time(operation, "atClusterTime").isPresent()) { throw INVALID_OPTIONS.because("Cannot read from the %s collection with readConcern level snapshot", namespace); } guard.arrive(operation, namespace);
         try {
-            return openChecked(operation, namespace, concerned);
+            return openChecked(operation, namespace, scope);
         } catch (CommandException error) {
             if (RetryLabels.needsNewSnapshot(error.code())
                     && RouterTimestamp.SNAPSHOT.of(operation).isPresent()) {
@@ -102,8 +106,8 @@ public final class SnapshotOpener {
         }
     }
 
-    private Opened openChecked(Operation operation, Namespace namespace, Predicate<Namespace> concerned) {
-        View view = view(operation, concerned);
+    private Opened openChecked(Operation operation, Namespace namespace, ReadScope scope) {
+        View view = view(operation, scope);
         try {
             Optional<CollectionEntry> collection = view.find(namespace);
             if (operation.isInTransaction()
@@ -174,24 +178,18 @@ public final class SnapshotOpener {
     }
 
     /** Opens a snapshot, or borrows the transaction's. The caller closes it. */
-    public View view(Operation operation, Predicate<Namespace> concerned) {
-        Optional<View> own = parts.transactions().view(operation, concerned);
+    public View view(Operation operation, ReadScope scope) {
+        Optional<View> own = parts.transactions().view(operation, scope);
         if (own.isPresent()) {
             return own.get();
         }
         awaitConcern(operation);
         Optional<BsonTimestamp> time = snapshotTime(operation);
         if (time.isEmpty()) {
-            awaitPrepared(operation, concerned);
+            awaitPrepared(operation, scope);
             return views.open();
         }
-        View past = at(time.get(), operation);
-        try {
-            return prepared.complete(past, time.get().getValue(), concerned, operation);
-        } catch (RuntimeException e) {
-            past.close();
-            throw e;
-        }
+        finalizeTime(time.get(), operation); PreparedReads.await(views, time.get().getValue(), scope, operation); return retained(time.get().getValue());
     }
 
     /** Opens a transaction's snapshot. */
@@ -204,14 +202,11 @@ public final class SnapshotOpener {
                 time = closed;
             }
             View view = retained(time);
-            return new Transaction.Snapshot(view, time, view.prepared());
+            return new Transaction.Snapshot(view, time, time);
         }
         Optional<BsonTimestamp> time = snapshotTime(operation);
-        View view = time.isPresent() ? at(time.get(), operation) : views.open();
-        return new Transaction.Snapshot(
-                view,
-                time.map(BsonTimestamp::getValue).orElse(view.time()),
-                time.isPresent() ? view.prepared() : List.of());
+        if (time.isPresent()) { finalizeTime(time.get(), operation); return new Transaction.Snapshot(retained(time.get().getValue()), time.get().getValue(), time.get().getValue()); }
+View view = views.open(); return new Transaction.Snapshot(view, view.time(), PreparedReads.ANY_TIME);
     }
 
     /** Returns the latest time whose state is final, after waiting until that is at least {@code least}. */
@@ -224,12 +219,12 @@ public final class SnapshotOpener {
         return Long.compareUnsigned(closed, applied) > 0 ? closed : applied;
     }
 
-    /** Waits for prepared transactions that the session may have seen commit on another shard. */
-    public void awaitPrepared(Operation operation, Predicate<Namespace> concerned) {
-        if (time(operation, "afterClusterTime").isPresent()) {
-            prepared.await(time(operation, "afterClusterTime").get().getValue(), concerned, operation);
-        }
-    }
+/** Waits for prepared transactions that a causal or linearizable read may have to see. */
+private void awaitPrepared(Operation operation, ReadScope scope) {
+if (views.prepared().isEmpty()) { return; }
+RawDocument concern = operation.options().readConcern().orElse(RawDocument.EMPTY);
+if (new BsonString("linearizable").equals(concern.get("level"))) { PreparedReads.await(views, PreparedReads.ANY_TIME, scope, operation); }
+else if (concern.get("afterClusterTime") instanceof BsonTimestamp after) { PreparedReads.await(views, after.getValue(), scope, operation); } }
 
     /** Returns a query context that can spill if {@code allowDiskUse} or its default permits. */
     public RunContext spilling(RunContext context, boolean allowed, Operation operation) {
@@ -300,25 +295,21 @@ public final class SnapshotOpener {
                                 + "read without causal consistency."));
     }
 
-    /** Opens the snapshot at a time. Throws SnapshotTooOld if it has expired. */
-    public View at(BsonTimestamp time, Operation operation) {
+    /** Waits until no write can get a time, or an earlier one, except by a transaction that is already prepared. */
+public void finalizeTime(BsonTimestamp time, Operation operation) {
         // A time that no client sees again need not survive a failover, which saves a write.
         if (parts.set().group().leadership().isPresent()
                 && RouterTimestamp.SNAPSHOT.of(operation).isPresent()) {
             var _ = closeTime(time.getValue(), operation);
         } else {
             reach(time, "readConcern atClusterTime", operation);
-            if (RouterTimestamp.SNAPSHOT.of(operation).isEmpty()) {
-                views.history().pin(time.getValue(), parts.writes().clock().nanos());
             }
-        }
-        return retained(time.getValue());
     }
 
     private View retained(long time) {
         return views.at(time)
                 .orElseThrow(() -> SNAPSHOT_TOO_OLD.because(
-                        "Read timestamp (%d, %d) is older than the oldest available timestamp. Snapshots are retained for up to one minute; start a new one.",
+                        "Read timestamp (%d, %d) is older than the oldest available timestamp. Start a new snapshot, or raise minSnapshotHistoryWindowInSeconds.",
                         time >>> 32, time & 0xFFFFFFFFL));
     }
 }

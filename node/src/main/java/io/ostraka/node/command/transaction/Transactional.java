@@ -1,5 +1,6 @@
 package io.ostraka.node.command.transaction;
 
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandDecorator;
 import io.ostraka.command.transaction.ParticipantOptions;
@@ -73,7 +74,7 @@ public final class Transactional<R> implements CommandDecorator<R> {
         }
         if (operation.options().transaction() == Operation.InTransaction.STARTS) {
             reading.awaitConcern(operation);
-            reading.awaitPrepared(operation, _ -> true); // later statements may read any collection
+            
         }
         boolean mayCreate =
                 operation.options().transaction() == Operation.InTransaction.STARTS && !collectionExists(operation);
@@ -99,7 +100,7 @@ public final class Transactional<R> implements CommandDecorator<R> {
 
     private RawDocument statement(R request, boolean restart, Operation operation) {
         boolean canPrepare =
-                parts.set().format().current() >= 2 || parts.set().group().isAlone();
+                DataFormat.TWO_PHASE_COMMIT.isAllowedIn(parts.set().format().current()) || parts.set().group().isAlone();
         if (!canPrepare
                 && ParticipantOptions.of(operation)
                         .filter(ParticipantOptions::isInternal)

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config.collections;
 
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
@@ -33,8 +34,7 @@ public final class TemporaryCollectionLeases implements AutoCloseable {
     /** A lease takes about 300 bytes. A collection without one stays until its shard's next election. */
     private static final int MAX_LEASES = 10_000;
 
-    /** Routers of releases before this data format take no leases. */
-    private static final int ALL_ROUTERS_LEASE_FORMAT = 6;
+
 
     private static final Duration INTERVAL = Duration.ofSeconds(30);
     private static final long DROP_TIMEOUT_MILLIS = 10_000;
@@ -79,7 +79,7 @@ public final class TemporaryCollectionLeases implements AutoCloseable {
         services.catalog().collections(Optional.empty()).stream()
                 .map(CollectionRow::namespace)
                 .filter(name -> OutCollection.isOne(name)
-                        && services.store().formatVersion() >= ALL_ROUTERS_LEASE_FORMAT
+                        && DataFormat.TEMPORARY_COLLECTION_LEASES.isAllowedIn(services.store().formatVersion())
                         && !leases.containsKey(name))
                 .forEach(name -> renew(name, LeaseTemporaryRequest.DEFAULT_SECONDS));
         leases.forEach((namespace, lease) -> {

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config.shards;
 
+import io.ostraka.core.format.DataFormat;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
@@ -284,7 +285,7 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
     /** A new shard must support the data format that the cluster has enabled. */
     private void upgradeFormat(Joining joining, Operation operation) {
         try {
-            if (services.store().formatVersion() > Stamp.FIRST_FORMAT) {
+            if (services.store().formatVersion() > DataFormat.FIRST) {
                 BsonDocument unused = services.direct()
                         .call(
                                 joining.primary,

@@ -1,4 +1,7 @@
-package io.ostraka.node.change;
+package io.ostraka.node.legacy;
+
+import io.ostraka.node.change.Change;
+import io.ostraka.node.change.OplogRun;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -12,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class OplogReference {
-    /** The first data format that has references. */
-    public static final int FORMAT = 4;
+
 
     private static final byte VERSION = 4;
 
@@ -24,20 +26,7 @@ public final class OplogReference {
 
     private OplogReference() {}
 
-    /** Encodes the entry of an insert, which has neither an update nor a document before. */
-    public static byte[] encode(long term, Change.DocumentRow row, Change.PutRecord record) {
-        OplogRun run = new OplogRun(term, row, Optional.empty());
-        // The run ends with two flags: no document after, and none before.
-        int kept = run.size() - 2;
-        return ByteBuffer.allocate(HEADER_BYTES + kept + 1)
-                .put(VERSION)
-                .putInt(record.collection())
-                .put(record.id().toByteArray())
-                .putInt(record.document().size())
-                .put(run.array(), 0, kept)
-                .put((byte) 1)
-                .array();
-    }
+
 
     public static boolean isOne(byte[] stored) {
         return stored[0] == VERSION;

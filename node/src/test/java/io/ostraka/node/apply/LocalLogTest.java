@@ -1,5 +1,7 @@
 package io.ostraka.node.apply;
 
+import java.util.EnumSet;
+import io.ostraka.core.format.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -40,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A crash is a table file checkpoint from an earlier time, together with a copy of the present journal. */
-class ProposalJournalTest {
+class LocalLogTest {
     private static final UUID INCARNATION = new UUID(1, 1);
     private static final String JOURNAL_FILES = ".*\\.(journal|segment)";
     private static final CollectionEntry COLLECTION =
@@ -54,19 +56,19 @@ class ProposalJournalTest {
     private final List<RawDocument> documents = new ArrayList<>();
     private LogPosition position = LogPosition.start(INCARNATION);
     private Engine engine;
-    private Applier applier;
+    private StateMachine machine;
 
     @BeforeEach
     void open() {
-        engine = Engine.open(root.resolve("live"), resources, Engine.Journal.SYNCED);
-        applier = Applier.open(engine, new HybridClock(Clock.SYSTEM), INCARNATION);
-        applier.apply(List.of(entry(changes -> changes.catalog(new CatalogChange.Create(COLLECTION)))));
-        applier.enableProposalJournal();
+        engine = Engine.open(root.resolve("live"), resources);
+        machine = StateMachine.open(engine, new HybridClock(Clock.SYSTEM), INCARNATION);
+        machine.apply(List.of(entry(changes -> changes.catalog(new CatalogChange.Create(COLLECTION)))));
+        machine.withLocalLog(() -> DataFormat.LATEST);
     }
 
     @AfterEach
     void close() {
-        applier.close();
+        machine.close();
         engine.close();
         resources.close();
     }
@@ -77,7 +79,7 @@ class ProposalJournalTest {
             Path image = root.resolve("image" + crash);
             engine.checkpoint(image);
             for (int batch = 0; batch < 10; batch++) {
-                applier.apply(random.ints(1 + random.nextInt(4), 0, 19)
+                machine.apply(random.ints(1 + random.nextInt(4), 0, 19)
                         .mapToObj(bits -> write(random.nextInt(1 << bits)))
                         .toList());
             }
@@ -89,30 +91,30 @@ class ProposalJournalTest {
     void aBatchThatCannotBeAppliedIsNotReplayed() throws IOException {
         Path image = root.resolve("image");
         engine.checkpoint(image);
-        applier.apply(List.of(write(500_000)));
+        machine.apply(List.of(write(500_000)));
         LogEntry next = write(500_000);
         LogEntry truncated = new LogEntry(next.position(), 1, Arrays.copyOf(next.proposal(), 400_000));
-        assertThatThrownBy(() -> applier.apply(List.of(truncated))).isInstanceOf(RuntimeException.class);
-        applier.close();
+        assertThatThrownBy(() -> machine.apply(List.of(truncated))).isInstanceOf(RuntimeException.class);
+        machine.close();
         assertRecoversLiveState(image);
     }
 
     @Test
     void aCleanShutdownLeavesNoJournal() throws IOException {
-        applier.apply(List.of(write(10)));
+        machine.apply(List.of(write(10)));
         assertThat(Directories.list(root.resolve("live"), JOURNAL_FILES)).hasSize(2);
-        applier.close();
+        machine.close();
         assertFlushedWithoutJournal();
     }
 
     @Test
     void aMemberThatStartsARaftLogEndsItsJournal() throws IOException {
-        applier.apply(List.of(write(10)));
+        machine.apply(List.of(write(10)));
         position = LogPosition.start(new UUID(2, 2));
-        applier.moveTo(position);
-        engine.setJournal(Engine.Journal.ELSEWHERE);
+        machine.withRaftLog().moveTo(position);
+        
         assertFlushedWithoutJournal();
-        applier.apply(List.of(write(10)));
+        machine.apply(List.of(write(10)));
         assertThat(Directories.list(root.resolve("live"), JOURNAL_FILES)).isEmpty();
     }
 
@@ -127,9 +129,9 @@ class ProposalJournalTest {
         for (Path file : Directories.list(root.resolve("live"), JOURNAL_FILES)) {
             Files.copy(file, image.resolve(file.getFileName()));
         }
-        try (Engine recovered = Engine.open(image, resources, Engine.Journal.SYNCED)) {
+        try (Engine recovered = Engine.open(image, resources)) {
             assertThat(rows(recovered)).isNotEqualTo(rows(engine));
-            Applier.open(recovered, new HybridClock(Clock.SYSTEM), INCARNATION).close();
+            StateMachine.open(recovered, new HybridClock(Clock.SYSTEM), INCARNATION).close();
             assertThat(rows(recovered)).isEqualTo(rows(engine));
         }
         assertThat(Directories.list(image, JOURNAL_FILES)).isEmpty();
@@ -137,12 +139,13 @@ class ProposalJournalTest {
 
     private static List<ByteBuffer> rows(Engine engine) {
         List<ByteBuffer> all = new ArrayList<>();
-        for (Family family : Family.values()) {
+        for (Family family : EnumSet.complementOf(EnumSet.of(Family.UNDO))) {
             try (ReadView view = engine.read();
                     Rows rows = view.rows(family, new byte[] {0}, new byte[] {-1})) {
                 for (boolean found = rows.first(); found; found = rows.next()) {
                     all.add(ByteBuffer.wrap(rows.key()));
-                    all.add(ByteBuffer.wrap(rows.value()));
+                    // The history's buckets depend on when a member applies the entries.
+if (rows.key()[0] != 'h') { all.add(ByteBuffer.wrap(rows.value())); }
                 }
             }
         }
@@ -168,7 +171,7 @@ class ProposalJournalTest {
     }
 
     private LogEntry entry(Consumer<ChangeList> writes) {
-        ChangeList changes = new ChangeList(0, false, true);
+        ChangeList changes = new ChangeList(0, false, DataFormat.LATEST);
         writes.accept(changes);
         position = position.next(1);
         long reading = position.index() * 100 + random.nextInt(100);

@@ -1,5 +1,7 @@
 package io.ostraka.node.apply;
 
+import io.ostraka.core.format.DataFormat;
+import java.util.function.IntSupplier;
 import static java.util.Objects.requireNonNull;
 
 import io.ostraka.core.check.Check;
@@ -28,15 +30,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the batches of a member without a Raft log durable by journaling their proposals; see decision 37. Until it is
- * enabled, and in a replica set, it passes batches on to the engine. Only {@link #enable} and {@link #trim} are thread-safe.
+ * The log of a single member: a journal of its proposals; see decision 37. A directory that the format 1 release may still
+ * open uses RocksDB's write-ahead log instead.
  */
 @NullMarked
-public final class ProposalJournal {
-    /** The first data format with this journal. */
-    public static final int FORMAT = 5;
+final class LocalLog implements CommitLog {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ProposalJournal.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LocalLog.class);
 
     /** From this size, another thread writes a record while its batch is built. */
     private static final int CONCURRENT_BYTES = 128 << 10;
@@ -50,26 +50,23 @@ public final class ProposalJournal {
             new LinkedBlockingQueue<>(),
             Thread.ofPlatform().daemon().name("journal").factory());
 
-    private volatile boolean enabled;
+    private final IntSupplier format;
     private volatile @Nullable JournalWriter writer;
-    private boolean replaying;
+
     private boolean failed;
 
     // The state of the current batch.
     private List<LogEntry> entries = List.of();
     private @Nullable CompletableFuture<?> appending;
 
-    ProposalJournal(Engine engine) {
-        this.engine = engine;
+    LocalLog(Engine engine, IntSupplier format) { this.engine = engine; this.format = format;
     }
 
-    void enable() {
-        enabled = true;
-    }
+
 
     /** Applies the batches that a crash has left in the journal, and deletes it unless {@code verify} throws. */
-    void recover(LogPosition applied, Consumer<List<LogEntry>> applier, Runnable verify) {
-        replaying = true;
+    static void recover(Engine engine,LogPosition applied, Consumer<List<LogEntry>> applier, Runnable verify) {
+        
         boolean found = JournalReader.replay(engine, applied.index(), body -> {
             List<LogEntry> batch = EntryCodec.decode(body);
             Check.that(
@@ -77,7 +74,7 @@ public final class ProposalJournal {
                     "the journal belongs to this store");
             applier.accept(batch);
         });
-        replaying = false;
+        
         verify.run();
         if (found) {
             JournalWriter.flushAndDelete(engine);
@@ -85,9 +82,9 @@ public final class ProposalJournal {
         }
     }
 
-    /** Announces the entries of the next {@link #commit}. */
-    void begin(List<LogEntry> batch) {
-        if (writer == null && enabled && engine.journal() == Engine.Journal.SYNCED) {
+    @Override
+    public void begin(List<LogEntry> batch) {
+        if (writer == null && DataFormat.LOCAL_JOURNAL.isAllowedIn(format.getAsInt())) {
             // RocksDB discards its own log before startup can check it, so this journal must not depend on that log.
             engine.flush();
             engine.files().recordManifest();
@@ -107,7 +104,8 @@ public final class ProposalJournal {
         }
     }
 
-    void trim() {
+    @Override
+    public void trim() {
         JournalWriter current = writer;
         if (current != null) {
             current.trim();
@@ -119,14 +117,14 @@ public final class ProposalJournal {
         return stored == null ? 0 : MetaRows.Position.decode(stored).position().index();
     }
 
-    /** Writes the batch of the announced entries once they are durable, and returns its sequence number. */
-    long commit(Batch batch) {
-        return writer == null ? writeAhead(batch) : engine.writeUnlogged(batch, this::awaitAppended);
+    @Override
+    public long commit(Batch batch) {
+        return writer == null ? writeDerived(batch) : engine.writeUnlogged(batch, this::awaitAppended);
     }
 
-    /** Writes a batch that recovery does not need, because it changes nothing that readers see. */
-    long writeAhead(Batch batch) {
-        return writer == null && !replaying ? engine.write(batch) : engine.writeUnlogged(batch, () -> {});
+    @Override
+    public long writeDerived(Batch batch) {
+        return writer == null ? engine.write(batch) : engine.writeUnlogged(batch);
     }
 
     private void awaitAppended() {
@@ -148,8 +146,8 @@ public final class ProposalJournal {
         }
     }
 
-    /** Withdraws the announced entries after a failure, unless their batch may be visible. The member must stop. */
-    void abort(Throwable cause) {
+    @Override
+    public void abort(Throwable cause) {
         failed = true;
         CompletableFuture<?> pending = appending;
         appending = null;
@@ -173,27 +171,9 @@ public final class ProposalJournal {
         requireNonNull(writer).append(entries.getFirst().position().index(), entries.size(), body);
     }
 
-    /** Flushes the store and deletes the journal. The next batch starts a new one. */
-    void end() {
-        if (writer != null) {
-            Check.that(!failed, "the journal of a failed member is kept");
-            writer.close();
-            JournalWriter.flushAndDelete(engine);
-            writer = null;
-        }
-    }
 
-    void close() {
-        background.shutdown();
-        try {
-            if (!failed && engine.failure().isEmpty()) {
-                end();
-            } else if (writer != null) {
-                writer.close();
-            }
-        } catch (StorageFailure e) {
-            LogEvent.log(
-                    LOG.atWarn(), 20_000_488, "The flush at shutdown failed; the next start replays the journal", e);
-        }
-    }
+
+    @Override
+    public void close() { background.shutdown(); JournalWriter ended = writer; writer = null;
+if (ended != null) { ended.close(); if (!failed && engine.failure().isEmpty()) { JournalWriter.flushAndDelete(engine); } } }
 }

@@ -1,11 +1,13 @@
-package io.ostraka.node.apply;
+package io.ostraka.node.legacy;
+
+import io.ostraka.node.change.OplogRow;
+import java.util.function.IntPredicate;
 
 import static java.util.Objects.requireNonNull;
 
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.change.Change;
-import io.ostraka.node.change.OplogReference;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
@@ -28,7 +30,7 @@ import org.jspecify.annotations.NullMarked;
  * leads from each referenced record to its entry. Used only by the applier's thread.
  */
 @NullMarked
-final class ReferencedRecords {
+public final class ReferencedRecords {
     /** Copies beyond this size are written ahead of their batch, which is safe because they change no entry's content. */
     private static final int MAX_PENDING_COPY_BYTES = 4 << 20;
 
@@ -59,8 +61,7 @@ final class ReferencedRecords {
         }
     }
 
-    @SuppressWarnings("ArrayRecordComponent")
-    private record Added(byte[] oplogKey, byte[] reference, Change.PutRecord record) {}
+
 
     @SuppressWarnings("ArrayRecordComponent")
     private record Copy(Location location, byte[] oplogKey, byte[] entry) {}
@@ -70,13 +71,13 @@ final class ReferencedRecords {
     private final Map<Integer, Span> spans = new HashMap<>();
 
     // The state of the current batch.
-    private final Map<Location, Added> added = new LinkedHashMap<>();
+
     private final List<Copy> copies = new ArrayList<>();
     private long copyBytes;
     private long truncatedBelow;
 
     /** Loads the markers' spans. {@code writer} writes a batch to the engine. */
-    ReferencedRecords(Engine engine, Consumer<Batch> writer) {
+    public ReferencedRecords(Engine engine, Consumer<Batch> writer) {
         this.engine = engine;
         this.writer = writer;
         try (ReadView view = engine.read();
@@ -93,34 +94,19 @@ final class ReferencedRecords {
         return view.rows(Family.META, new byte[] {MARKER}, new byte[] {MARKER + 1});
     }
 
-    /** Registers a reference that the batch stores under {@code oplogKey}. */
-    void add(byte[] oplogKey, byte[] reference, Change.PutRecord record) {
-        Location location = new Location(record.collection(), record.id().number());
-        added.put(location, new Added(oplogKey, reference, record));
-        cover(location);
-    }
+
 
     private void cover(Location location) {
         spans.merge(location.ident, new Span(location.number, location.number), Span::union);
     }
 
     /** Must precede each put or deletion of a record. */
-    void beforeWrite(Batch batch, int ident, RecordId id) {
+    public void beforeWrite( int ident, RecordId id) {
         Span span = spans.isEmpty() ? null : spans.get(ident);
         if (span == null || id.number() < span.first || id.number() > span.last) {
             return;
         }
-        Location location = new Location(ident, id.number());
-        Added unwritten = added.remove(location);
-        if (unwritten == null) {
-            copyStored(location);
-        } else if (!isTruncated(unwritten.oplogKey)) {
-            batch.put(
-                    Family.OPLOG,
-                    unwritten.oplogKey,
-                    OplogReference.expand(
-                            unwritten.reference, unwritten.record.document().toByteArray()));
-        }
+        copyStored(new Location(ident, id.number()));
     }
 
     private void copyStored(Location location) {
@@ -155,12 +141,12 @@ final class ReferencedRecords {
     }
 
     /** Deletes a dropped collection's records, except those that may be referenced. */
-    void drop(Batch batch, int ident) {
+    public void drop(Batch batch, int ident) {
         Span span = spans.get(ident);
         if (span != null) {
             // The span may have no markers left. This expired one leads to the kept records after a restart.
             Location end = new Location(ident, span.last + 1);
-            batch.put(Family.META, end.marker(), Applier.oplogKey(0, 0));
+            batch.put(Family.META, end.marker(), OplogRow.key(0, 0));
             cover(end);
         }
         deleteUnreferenced(batch, ident);
@@ -178,7 +164,7 @@ final class ReferencedRecords {
     }
 
     /** Notes that the batch deletes the oplog entries before a cluster time. */
-    void truncate(long time) {
+    public void truncate(long time) {
         truncatedBelow = Long.compareUnsigned(time, truncatedBelow) > 0 ? time : truncatedBelow;
     }
 
@@ -186,29 +172,28 @@ final class ReferencedRecords {
         return Long.compareUnsigned(Keys.getLong(oplogKey, 0), truncatedBelow) < 0;
     }
 
-    /** Completes the batch, after which the collections are those of {@code catalog}. */
-    void finish(Batch batch, Catalog catalog) {
+    /** Completes the batch, after which only the collections that {@code isKept} accepts are readable. */
+    public void finish(Batch batch, IntPredicate isKept) {
         if (!spans.isEmpty()) {
             writeCopies(batch, truncatedBelow);
             if (truncatedBelow != 0) {
-                release(batch, catalog);
+                release(batch, isKept);
             }
-            added.forEach((location, each) -> batch.put(Family.META, location.marker(), each.oplogKey));
-            added.clear();
+            
         }
         truncatedBelow = 0;
     }
 
     /** Deletes the markers of truncated entries, and the records that were kept only for them. */
-    private void release(Batch batch, Catalog catalog) {
+    private void release(Batch batch, IntPredicate isKept) {
         List<Integer> idents = List.copyOf(spans.keySet());
         try (ReadView view = engine.read();
                 Rows markers = markers(view)) {
             idents.forEach(ident -> releaseMarkers(batch, markers, ident));
         }
-        added.keySet().forEach(this::cover);
+        
         idents.stream()
-                .filter(ident -> catalog.byIdent(ident).isEmpty())
+                .filter(ident -> !isKept.test(ident))
                 .forEach(ident -> deleteUnreferenced(batch, ident));
     }
 

@@ -1,0 +1,2 @@
+/** The versions of the data format. */
+package io.ostraka.core.format;

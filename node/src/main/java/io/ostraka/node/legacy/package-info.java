@@ -1,0 +1,2 @@
+/** Reads and retires data that only earlier releases write. */
+package io.ostraka.node.legacy;

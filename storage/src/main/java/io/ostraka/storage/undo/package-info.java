@@ -1,0 +1,2 @@
+/** Undo records, and reads of past states through them. */
+package io.ostraka.storage.undo;
