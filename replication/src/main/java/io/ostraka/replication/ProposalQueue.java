@@ -47,8 +47,7 @@ public final class ProposalQueue {
     /** Whether no more may wait. */
     public boolean isFull(Pending next) {
         return queue.size() >= limits.waitingProposals()
-                || queuedBytes.get() + next.bytes()
-                        > Math.max(limits.proposalBytes(), MemoryBudget.HEAP.capacity() / 2);
+                || (queuedBytes.get() > 0 && queuedBytes.get() + next.bytes() > Math.max(8L * limits.batchBytes(), MemoryBudget.HEAP.capacity() / 2));
     }
 
     public void add(Pending pending) {

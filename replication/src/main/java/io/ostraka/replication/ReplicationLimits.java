@@ -11,7 +11,7 @@ import io.ostraka.core.check.Check;
  * @param waitingProposals beyond it proposals are refused until some are decided
  */
 public record ReplicationLimits(int proposalBytes, int batchProposals, int batchBytes, int waitingProposals) {
-    public static final ReplicationLimits DEFAULT = new ReplicationLimits(64 << 20, 128, 8 << 20, 16_384);
+    public static final ReplicationLimits DEFAULT = new ReplicationLimits(448 << 20, 128, 8 << 20, 16_384);
 
     public ReplicationLimits {
         Check.that(batchProposals >= 1, "a batch has a proposal");

@@ -216,23 +216,23 @@ public final class Router implements AutoCloseable {
         server.everySecond(analyzer::flush);
     }
 
-private BsonTimestamp snapshotTime(Operation operation) { ReadTimes times = services.gather().times(); times.checkReadConcern(operation); return times.next(); }
+private BsonTimestamp snapshotTime(Operation operation) { ReadTimes times = services.gather().times(); var _ = times.afterClient(operation); return times.next(); }
 
     private ClusterServices services(Parts parts, RouterTime time) {
         ConfigServers config = new ConfigServers(client, parts.config());
         Shards shards = new Shards(client, config);
         RoutingCache cache = new RoutingCache(config, parts.clock());
-        Threads threads = new Threads();
+        Threads threads = new Threads(); ReadTimes times = new ReadTimes(time, parts.clock(), shards, threads); time.refreshWith(times::fetchClusterTime);
         return new ClusterServices(
                 config,
                 shards,
                 cache,
-                new StaleRetry(cache),
+                new StaleRetry(cache, times),
                 new ScatterGather(
                         shards,
                         threads,
-                        new RoutedTransactions(shards, threads, time, parts.clock(), parts.ids()),
-                        new ReadTimes(time, parts.clock())),
+                        new RoutedTransactions(shards, threads, times::afterClient, parts.clock(), parts.ids()),
+                        times),
                 threads,
                 new CursorRegistry(CursorRegistry.Limits.DEFAULT, parts.clock(), parts.ids()),
                 time,

@@ -10,7 +10,7 @@ import org.bson.BsonTimestamp;
 /** Time as a router knows it: the greatest heard, and the greatest operation time in an answer of a shard. */
 public final class RouterTime implements ClusterTimeSource {
     private final HybridClock clock;
-    private final AtomicLong answered = new AtomicLong();
+    private final AtomicLong answered = new AtomicLong(); private volatile Runnable refresher = () -> {};
 
     public RouterTime(Clock clock) {
         this.clock = new HybridClock(clock);
@@ -47,4 +47,8 @@ public final class RouterTime implements ClusterTimeSource {
         answered.accumulateAndGet(operationTime.getValue(), (a, b) -> Long.compareUnsigned(a, b) >= 0 ? a : b);
         clock.heard(operationTime, true);
     }
+
+void refreshWith(Runnable fetch) { refresher = fetch; }
+
+@Override public void refresh() { refresher.run(); }
 }

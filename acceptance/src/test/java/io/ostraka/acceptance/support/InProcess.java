@@ -70,7 +70,9 @@ public final class InProcess {
         return settings(port, network, StartParameters.DEFAULT);
     }
 
-    public static ProcessSettings settings(int port, Optional<Network> network, StartParameters parameters) {
+    public static ProcessSettings settings(int port, Optional<Network> network, StartParameters parameters) { return settings(port, network, parameters, Clock.SYSTEM); }
+
+public static ProcessSettings settings(int port, Optional<Network> network, StartParameters parameters, Clock clock) {
         return new ProcessSettings(
                 List.of("127.0.0.1"),
                 port,
@@ -83,7 +85,7 @@ public final class InProcess {
                 List.of(),
                 new BsonDocument(),
                 parameters,
-                Clock.SYSTEM,
+                clock,
                 Ids.system());
     }
 }

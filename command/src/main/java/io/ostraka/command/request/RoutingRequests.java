@@ -1,5 +1,7 @@
 package io.ostraka.command.request;
 
+import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PlacementVersion;
@@ -17,18 +19,19 @@ public final class RoutingRequests {
     private RoutingRequests() {}
 
     /** Reads a routing table, or only the chunks that changed since a version. */
-    public record GetRoutingRequest(Namespace namespace, Optional<PlacementVersion> since) {
-        public static final String NAME = "_configsvrGetRouting";
+    public record GetRoutingRequest(Namespace namespace, Optional<PlacementVersion> since, Optional<BsonTimestamp> at) { public static final String NAME = "_configsvrGetRouting";
+
+public GetRoutingRequest(Namespace namespace, Optional<PlacementVersion> since) { this(namespace, since, Optional.empty()); }
 
         public static GetRoutingRequest parse(Fields fields) {
             return new GetRoutingRequest(
                     Namespace.parse(fields.ownString()),
-                    fields.document("since").map(PlacementVersion::of));
+                    fields.document("since").map(PlacementVersion::of), fields.value("at").map(BsonValue::asTimestamp));
         }
 
         public BsonDocument toBson() {
             BsonDocument command = new BsonDocument(NAME, new BsonString(namespace.toString()));
-            since.ifPresent(value -> command.append("since", value.toRaw().toBson()));
+            at.ifPresent(time -> command.append("at", time)); since.ifPresent(value -> command.append("since", value.toRaw().toBson()));
             return command;
         }
     }

@@ -34,4 +34,7 @@ public interface ClusterTimeSource {
      * @param writeTime the time of the command's last write, or else {@code operationTime}
      */
     default void answered(BsonTimestamp operationTime, BsonTimestamp writeTime, Operation operation) {}
+
+/** Fetches the time from the other processes, if this one does not receive it by replication. */
+default void refresh() {}
 }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record RedoRecord(long previous, long time, List<LogEntry> entries) {
     private static final int MIN_BODY_BYTES = 16;
-    private static final int MAX_BODY_BYTES = 256 << 20;
+    private static final int MAX_BODY_BYTES = 512 << 20;
 
     /** The encoded size, with the length and checksum. */
     public int size() {

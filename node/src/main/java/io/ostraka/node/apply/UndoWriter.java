@@ -46,4 +46,5 @@ void flush() {
 pending.forEach((version, values) -> writtenBytes += UndoRecords.put(batch, bucket, version.family(), version.key().bytes(), version.time(), values.before(), values.before() == null || values.after() == null ? null : values.after().toByteArray()));
 pending.clear(); pendingBytes = 0; }
 
-void finish() { flush(); if (overflowed || !history.admit(writtenBytes)) { history.discard(batch); } } }
+void finish() { flush(); // The history starts with the store's first write.
+if (overflowed || bucket == 0 || !history.admit(writtenBytes)) { history.discard(batch); } } }

@@ -1,5 +1,6 @@
 package io.ostraka.node.expiry;
 
+import java.nio.file.Path;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
@@ -44,7 +45,10 @@ public final class OplogTruncator implements Runnable {
             return new Limits(bytes, Math.min(DEFAULT.everyBytes, bytes / 8), retentionMillis);
         }
 
-        /** Returns the limits for an {@code --oplogSize}. */
+        /** Returns the default size in a directory: 5% of the free space, between 512 MB and 50 GB. */
+public static int defaultMegabytes(Path directory) { return Math.clamp((directory.toFile().getUsableSpace() / 20) >> MEGABYTE, DEFAULT.megabytes(), 50 << 10); }
+
+/** Returns the limits for an {@code --oplogSize}. */
         public static Limits ofMegabytes(int megabytes) {
             return of((long) megabytes << MEGABYTE, 0);
         }
@@ -128,10 +132,7 @@ public final class OplogTruncator implements Runnable {
     private void trim() {
         Limits bounds = limits.get();
         long needed = neededFrom.getAsLong();
-        if (bounds.retentionMillis() > 0) {
-            long young = HybridClock.ofWall(parts.clock().wallMillis() - bounds.retentionMillis());
-            needed = Long.compareUnsigned(young, needed) < 0 ? young : needed;
-        }
+        long now = parts.clock().wallMillis();
         long upTo = 0;
         long bytes = 0;
         long proposals = 0;
@@ -146,7 +147,8 @@ public final class OplogTruncator implements Runnable {
                 operation.checkAlive();
                 if (row.get().number() == 0) {
                     upTo = row.get().time();
-                    if (bytes >= excess || Long.compareUnsigned(upTo, needed) >= 0) {
+                    // The cluster time can be far ahead after a wrong clock, and so can an entry from that clock.
+boolean young = Math.abs(now - row.get().header().wallMillis()) < bounds.retentionMillis(); if (bytes >= excess || young || Long.compareUnsigned(upTo, needed) >= 0) {
                         break;
                     }
                     proposals++;

@@ -1,5 +1,7 @@
 package io.ostraka.node.placement;
 
+import io.ostraka.core.placement.Ownership;
+import org.bson.BsonTimestamp;
 import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
 
 import io.ostraka.core.error.CommandException;
@@ -44,7 +46,10 @@ public interface PlacementGuard {
      */
     void checkImplicitCreate(Operation operation, Namespace namespace);
 
-    /** The error of a write that found, under its locks, a document this shard does not own. */
+    /** Returns what this shard owned of a collection at a time according to the config servers, if it was tracked then. */
+default Optional<Ownership> ownershipAt(Operation operation, Namespace namespace, BsonTimestamp time) { return Optional.empty(); }
+
+/** The error of a write that found, under its locks, a document this shard does not own. */
     CommandException unowned(Operation operation, CollectionEntry collection);
 
     /**

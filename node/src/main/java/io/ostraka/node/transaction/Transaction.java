@@ -251,7 +251,7 @@ return view; }
         List<Change> all = changes.soFar();
         overlay(all.subList(overlaid, all.size()));
         overlaid = all.size();
-        WriteLimits.checkTransaction(changes.bytes());
+        changes.checkTransaction(changes.bytes());
         reserve(changes.bytes());
     }
 

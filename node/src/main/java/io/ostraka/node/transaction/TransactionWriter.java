@@ -333,7 +333,7 @@ public final class TransactionWriter {
                 if (within.isEmpty() || isWithin(within.get(), collection.get(), row.document())) {
                     all.put(row.id(), row.document());
                     bytes += row.document().size();
-                    WriteLimits.checkTransaction(bytes);
+                    transaction.changes().checkTransaction(bytes);
                 }
             }
         }

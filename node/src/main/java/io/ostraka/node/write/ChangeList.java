@@ -1,5 +1,6 @@
 package io.ostraka.node.write;
 
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
@@ -49,7 +50,7 @@ public final class ChangeList {
     private long bytes;
     private int records;
     private Optional<ProposalCodec.Draft> draft = Optional.empty();
-    private int drafted; private int pendingStep;
+    private int drafted; private int pendingStep; private boolean ofTransaction;
     private boolean addsUserData;
     private boolean addsMetadata;
     private boolean ofServer;
@@ -88,7 +89,11 @@ public final class ChangeList {
         return bytes;
     }
 
-    /** Whether the disk reserve applies. Deletions, and the server's own records that they need, may use the reserve. */
+    /** Throws TransactionTooLarge if a transaction may not modify this many bytes. */
+public void checkTransaction(long size) { long limit = versioned ? WriteLimits.TRANSACTION_BYTES : WriteLimits.MIN_TRANSACTION_BYTES;
+if (size > limit) { throw ErrorCode.TRANSACTION_TOO_LARGE.because("The transaction modifies more than %d MB. Split it into smaller transactions.", limit >> 20); } }
+
+/** Whether the disk reserve applies. Deletions, and the server's own records that they need, may use the reserve. */
     public boolean needsDiskSpace() {
         return addsUserData || (addsMetadata && !ofServer);
     }
@@ -100,7 +105,7 @@ public final class ChangeList {
 
     /** Declares that this list stores the changes of another. */
     public void carries(ChangeList other) {
-        addsUserData |= other.needsDiskSpace();
+        addsUserData |= other.needsDiskSpace(); ofTransaction = true;
     }
 
     private void addsTo(CollectionEntry collection) {
@@ -123,7 +128,7 @@ public final class ChangeList {
     }
 
     /** Sets the position of the following oplog entries within a routed transaction; 0 if it is unknown. */
-public void atStep(int step) { pendingStep = versioned ? step : 0; }
+public void atStep(int step) { pendingStep = versioned ? step : 0; ofTransaction = true; }
 
 private void markStep() { if (pendingStep > 0) { changes.add(new Change.EventStep(pendingStep)); pendingStep = 0; } }
 
@@ -169,7 +174,7 @@ private void markStep() { if (pendingStep > 0) { changes.add(new Change.EventSte
     /** Adds what was evaluated before, to an empty list: rows name documents by their place. */
     public void again(List<Change> evaluated) {
         Check.that(changes.isEmpty(), "changes that were evaluated before come first");
-        for (Change each : evaluated) {
+        ofTransaction = true; for (Change each : evaluated) {
             if (each instanceof Change.Count count) {
                 add(count);
             } else {
@@ -526,7 +531,8 @@ private void markStep() { if (pendingStep > 0) { changes.add(new Change.EventSte
         List<Change> all = build();
         Optional<ProposalCodec.Draft> begun = draft;
         draft = Optional.empty();
-        return begun.map(each -> each.finish(reading, all.subList(drafted, all.size())))
-                .orElseGet(() -> ProposalCodec.encode(new Proposal(reading, all)));
+        byte[] encoded = begun.map(each -> each.finish(reading, all.subList(drafted, all.size()))).orElseGet(() -> ProposalCodec.encode(new Proposal(reading, all)));
+if (!ofTransaction && encoded.length > WriteLimits.WRITE_BYTES) { throw ErrorCode.BSON_OBJECT_TOO_LARGE.because("The write needs %d bytes in the replication log, but the limit is %d. Write fewer or smaller documents at once.", encoded.length, WriteLimits.WRITE_BYTES); }
+return encoded;
     }
 }

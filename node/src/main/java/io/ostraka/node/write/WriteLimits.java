@@ -11,8 +11,14 @@ public final class WriteLimits {
     /** Documents a background task writes at once. */
     public static final int BACKGROUND_DOCUMENTS = 100;
 
-    /** Bytes a transaction may change, which are one proposal in the end. */
-    static final long TRANSACTION_BYTES = 48L << 20;
+/** The size of a transaction that every member can commit. */
+static final long MIN_TRANSACTION_BYTES = 48L << 20;
+
+/** A transaction is one proposal, which replication and the applier copy several times. */
+static final long TRANSACTION_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 12, MIN_TRANSACTION_BYTES, 320L << 20);
+
+/** The encoded size of any other write. */
+static final int WRITE_BYTES = 64 << 20;
 
     /** Large documents cost little but the disk sync, so more of their bytes share one. It stays below a humongous object. */
     private static final int LARGE_INSERT_BYTES = 7 << 19;
@@ -27,12 +33,5 @@ public final class WriteLimits {
         return documents >= PROPOSAL_DOCUMENTS || bytes >= (large ? LARGE_INSERT_BYTES : PROPOSAL_BYTES);
     }
 
-    /** @throws io.ostraka.core.error.CommandException 257 TransactionTooLarge */
-    public static void checkTransaction(long bytes) {
-        if (bytes > TRANSACTION_BYTES) {
-            throw TRANSACTION_TOO_LARGE.because(
-                    "The transaction modifies more than %d MB. Split it into smaller transactions.",
-                    TRANSACTION_BYTES >> 20);
-        }
-    }
+
 }

@@ -1,5 +1,15 @@
 package io.ostraka.router.gather;
 
+import io.ostraka.core.operation.Deadline;
+import java.util.Map;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.router.remote.Threads;
+import java.util.concurrent.Callable;
+import org.bson.BsonDocument;
+import java.util.stream.Stream;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.router.remote.Shards;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.command.transaction.RouterTimestamp;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -22,10 +32,14 @@ import org.jspecify.annotations.NullMarked;
 public final class ReadTimes {
     private static final Set<String> READS = Set.of("find", "aggregate", "count", "distinct");
 
-    private final ClusterTimeSource time;
+    private static final RawDocument PING = new RawBuilder().put("ping", 1).build(); private static final long PING_TIMEOUT_MILLIS = 2_000;
+
+private final ClusterTimeSource time;
     private final Clock clock;
 
-    public ReadTimes(ClusterTimeSource time, Clock clock) {
+    private final Shards shards; private final Threads threads;
+
+public ReadTimes(ClusterTimeSource time, Clock clock, Shards shards, Threads threads) { this.shards = shards; this.threads = threads;
         this.time = time;
         this.clock = clock;
     }
@@ -40,12 +54,12 @@ public final class ReadTimes {
     }
 
     /** Rejects a read concern with a future time, which the shards would trust and advance their clocks to. */
-    public void checkReadConcern(Operation operation) {
+    public void checkReadConcern(Operation operation) { 
         RawDocument concern = operation.options().readConcern().orElse(RawDocument.EMPTY);
         for (RawCursor field = concern.cursor(); field.next(); ) {
             if (field.type() == BsonType.TIMESTAMP) {
                 BsonTimestamp requested = field.value().asTimestamp();
-                time.heard(requested, false);
+                catchUp(requested);
                 if (time.clusterTime().compareTo(requested) < 0) {
                     throw ErrorCode.INVALID_OPTIONS.because(
                             "readConcern %s value must not be greater than the current clusterTime", field.name());
@@ -54,7 +68,25 @@ public final class ReadTimes {
         }
     }
 
-    /** Gives a causally consistent read of several shards one snapshot, so that it cannot see half a commit. */
+    /** Advances to a request's times, and returns the cluster time. It covers the client's writes through other routers. */
+public BsonTimestamp afterClient(Operation operation) {
+if (operation.request().get("$clusterTime") instanceof BsonDocument gossip && gossip.get("clusterTime") instanceof BsonTimestamp sent) { catchUp(sent); } checkReadConcern(operation); return time.clusterTime(); }
+
+/** A time far ahead of this router's clock may come from a wrong clock in the cluster. If so, a shard's reply carries it. */
+private void catchUp(BsonTimestamp sent) {
+time.heard(sent, false);
+if (time.clusterTime().compareTo(sent) < 0) {
+fetchClusterTime();
+time.heard(sent, false); } }
+
+/** Advances this router's cluster time to that of every replica set that replies. */
+public void fetchClusterTime() { Operation bounded = Operation.ofProcess("ping", "admin", Deadline.in(clock, PING_TIMEOUT_MILLIS));
+var _ = threads.all(Stream.concat(Stream.of(Shards.CATALOG), shards.known(bounded).stream()).<Callable<Boolean>>map(shard -> () -> ping(shard, bounded)).toList()); }
+
+private boolean ping(ShardId shard, Operation bounded) {
+try { var _ = shards.get(shard, bounded).run("admin", PING, Map.of(), true, bounded); return true; } catch (CommandException unreachable) { return false; } }
+
+/** Gives a causally consistent read of several shards one snapshot, so that it cannot see half a commit. */
     List<ShardRequest> forCausalRead(List<ShardRequest> requests, Operation operation) {
         if (requests.size() < 2
                 || !READS.contains(operation.command())

@@ -1,5 +1,8 @@
 package io.ostraka.router.gather;
 
+import io.ostraka.command.transaction.SnapshotTime;
+import org.bson.BsonTimestamp;
+import java.util.Optional;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
@@ -19,7 +22,9 @@ public final class StaleRetry {
 
     private final RoutingCache cache;
 
-    public StaleRetry(RoutingCache cache) {
+    private final ReadTimes times;
+
+public StaleRetry(RoutingCache cache, ReadTimes times) { this.times = times;
         this.cache = cache;
     }
 
@@ -36,11 +41,11 @@ public final class StaleRetry {
      */
     public <T> T run(Namespace namespace, Operation operation, Function<Routing, T> attempt) {
         Routing routing = cache.get(namespace, operation);
-        for (int tried = 1; ; tried++) {
+        Optional<BsonTimestamp> snapshot = SnapshotTime.of(operation); for (int tried = 1; ; tried++) { if (snapshot.isPresent() && cache.needsPast(routing, snapshot.get())) { return runAt(namespace, snapshot.get(), operation, attempt); }
             try {
                 return attempt.apply(routing);
             } catch (CommandException stale) {
-                if (!isStale(stale) || tried == ATTEMPTS) {
+                if (snapshot.isPresent() && stale.code() == ErrorCode.MIGRATION_CONFLICT) { return runAt(namespace, snapshot.get(), operation, attempt); } if (!isStale(stale) || tried == ATTEMPTS) {
                     throw stale;
                 }
                 pause(tried, operation);
@@ -49,7 +54,12 @@ public final class StaleRetry {
         }
     }
 
-    /** A shard may learn of a move a moment before the config servers' answer shows it. */
+    private <T> T runAt(Namespace namespace, BsonTimestamp time, Operation operation, Function<Routing, T> attempt) {
+times.checkReadConcern(operation); // The config servers trust the time.
+try { return attempt.apply(cache.at(namespace, time, operation)); } catch (CommandException error) {
+throw isStale(error) ? ErrorCode.MIGRATION_CONFLICT.because("Collection %s was moved, dropped or renamed after the snapshot was taken. Retry with a new snapshot.", namespace) : error; } }
+
+/** A shard may learn of a move a moment before the config servers' answer shows it. */
     static void pause(int tried, Operation operation) {
         if (tried > 2
                 && operation.waitFor(new CompletableFuture<>(), Math.min(LONGEST_PAUSE_NANOS, tried * PAUSE_NANOS))) {

@@ -1,5 +1,7 @@
 package io.ostraka.router.routing;
 
+import org.bson.BsonTimestamp;
+import io.ostraka.core.placement.PastPlacements;
 import io.ostraka.command.admin.RefreshCounters;
 import io.ostraka.command.request.RoutingRequests.CreateDatabaseRequest;
 import io.ostraka.command.request.RoutingRequests.GetDatabaseRequest;
@@ -41,7 +43,7 @@ public final class RoutingCache {
 
     private final ConfigServers config;
     private final Map<Namespace, Entry> entries = new ConcurrentHashMap<>();
-    private final RefreshCounters counters;
+    private final RefreshCounters counters; private final PastPlacements<Routing> past = new PastPlacements<>(routing -> routing.table().map(RoutingTable::size).orElse(0));
 
     public RoutingCache(ConfigServers config, Clock clock) {
         this.config = config;
@@ -52,6 +54,9 @@ public final class RoutingCache {
     private static final class Entry {
         private final ReentrantLock asking = new ReentrantLock();
         private volatile Routing routing;
+
+/** The config servers' time when the routing was read. */
+private volatile long loadedAt;
     }
 
     /** What is known, or what the config servers say if nothing is. */
@@ -117,7 +122,11 @@ public final class RoutingCache {
             if (isNewer) {
                 return now;
             }
-            Routing fresh = ask(namespace, old.flatMap(Routing::table), operation);
+            Optional<RoutingTable> table = old.flatMap(Routing::table);
+BsonDocument request = new GetRoutingRequest(namespace, table.map(RoutingTable::highest)).toBson();
+BsonDocument reply = counters.measure(table.isPresent(), () -> config.ask(request, operation));
+entry.loadedAt = reply.getTimestamp("operationTime", new BsonTimestamp(-1L)).getValue();
+Routing fresh = parse(namespace, table, reply);
             // What is nowhere is not remembered: the next who asks may have made it.
             entry.routing = fresh.isNowhere() ? null : fresh;
             return fresh;
@@ -131,10 +140,15 @@ public final class RoutingCache {
         return one == other;
     }
 
-    private Routing ask(Namespace namespace, Optional<RoutingTable> old, Operation operation) {
-        BsonDocument question = new GetRoutingRequest(namespace, old.map(RoutingTable::highest)).toBson();
+    /** Returns the routing of a past time. */
+public Routing at(Namespace namespace, BsonTimestamp time, Operation operation) {
+return past.get(namespace, time, () -> parse(namespace, Optional.empty(), config.ask(new GetRoutingRequest(namespace, Optional.empty(), Optional.of(time)).toBson(), operation))); }
 
-        BsonDocument reply = counters.measure(old.isPresent(), () -> config.ask(question, operation));
+/** Whether a read at a time should not try a current routing. No shard can tell that an untracked name was tracked then. */
+public boolean needsPast(Routing current, BsonTimestamp time) {
+return past.find(current.namespace(), time).isPresent() || (current.table().isEmpty() && Long.compareUnsigned(entry(current.namespace()).loadedAt, time.getValue()) > 0); }
+
+private static Routing parse(Namespace namespace, Optional<RoutingTable> old, BsonDocument reply) {
         Optional<DatabasePlacement> database = placement(reply);
         if (!reply.getBoolean("tracked", BsonBoolean.FALSE).getValue()) {
             return new Routing(namespace, database, Optional.empty());

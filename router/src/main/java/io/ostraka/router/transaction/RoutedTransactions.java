@@ -1,5 +1,6 @@
 package io.ostraka.router.transaction;
 
+import java.util.function.Function;
 import io.ostraka.command.transaction.ParticipantOptions;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawBuilder;
@@ -34,12 +35,12 @@ public final class RoutedTransactions {
 
     private final RouterTransactionCounters counters = new RouterTransactionCounters();
     private final TransactionCommitter committer;
-    private final ClusterTimeSource time;
+    private final Function<Operation, BsonTimestamp> earliestSnapshot;
     private final Ids ids;
 
-    public RoutedTransactions(Shards shards, Threads threads, ClusterTimeSource time, Clock clock, Ids ids) {
+    public RoutedTransactions(Shards shards, Threads threads, Function<Operation, BsonTimestamp> earliestSnapshot, Clock clock, Ids ids) {
         committer = new TransactionCommitter(shards, threads, counters, clock);
-        this.time = time;
+        this.earliestSnapshot = earliestSnapshot;
         this.ids = ids;
     }
 
@@ -63,11 +64,7 @@ public final class RoutedTransactions {
         if (concern.get("atClusterTime") instanceof BsonTimestamp at) {
             return new ParticipantOptions(ParticipantOptions.Snapshot.EXACT, at.getValue(), Optional.empty());
         }
-        // The cluster time includes the one that the driver sent, and so its writes through other routers.
-BsonTimestamp least = time.clusterTime();
-        if (concern.get("afterClusterTime") instanceof BsonTimestamp after && after.compareTo(least) > 0) {
-            least = after;
-        }
+        BsonTimestamp least = earliestSnapshot.apply(operation);
         return new ParticipantOptions(ParticipantOptions.Snapshot.AT_LEAST, least.getValue(), Optional.empty());
     }
 

@@ -53,7 +53,7 @@ public final class OpenStreams {
             List<RawDocument> stages,
             Optional<BiFunction<RawDocument, Operation, List<RawDocument>>> finish,
             Operation operation) {
-        Optional<BsonTimestamp> now = watched.start().isPresent() ? Optional.empty() : Optional.of(services.now(0));
+        var _ = services.gather().times().afterClient(operation); Optional<BsonTimestamp> now = watched.start().isPresent() ? Optional.empty() : Optional.of(services.now(0));
         ResumeToken start = watched.start()
                 .orElseGet(() -> ResumeToken.highWater(now.orElseThrow().getValue()));
         if (start.kind() != ResumeToken.Kind.HIGH_WATER && start.shard().isEmpty()) {

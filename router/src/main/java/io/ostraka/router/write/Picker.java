@@ -101,7 +101,9 @@ public final class Picker {
         boolean retryable = operation.options().txnNumber().isPresent() && !operation.isInTransaction();
         Optional<BsonTimestamp> attempt =
                 retryable ? Optional.of(services.gather().times().next()) : Optional.empty();
-        List<ShardRequest> requests = new ArrayList<>(finds);
+        // Unlike a plain read, a snapshot waits for a prepared write that would come first in the order.
+boolean snapshot = !operation.isInTransaction() && (order.isPresent() || finds.size() == 1);
+List<ShardRequest> requests = new ArrayList<>(snapshot ? atOneTime(finds, operation) : finds);
         if (attempt.isPresent()) {
             RawDocument hasRun = RouterTimestamp.ATTEMPT.addTo(hasRun(place, operation), attempt.get());
             Stream.concat(targets.stream(), upsertShard.flatMap(Picker::ifValid).stream())
@@ -117,20 +119,22 @@ public final class Picker {
             }
         }
         Optional<Found> found = first(answers.subList(0, finds.size()), order);
-        if (found.isEmpty() && finds.size() > 1 && !operation.isInTransaction()) {
+        if (found.isEmpty() && !snapshot && !operation.isInTransaction()) {
             // Only a common snapshot finds a document that a shard key update is moving between shards.
             found = first(
                     services.gather()
                             .ask(
                                     database,
-                                    ReadTimes.at(services.gather().times().next(), finds),
+                                    atOneTime(finds, operation),
                                     operation),
                     order);
         }
         return new Pick(found, attempt);
     }
 
-    private static Optional<Found> first(List<ShardAnswer> answers, Optional<MergeOrder> order) {
+    private List<ShardRequest> atOneTime(List<ShardRequest> finds, Operation operation) { ReadTimes times = services.gather().times(); var _ = times.afterClient(operation); return ReadTimes.at(times.next(), finds); }
+
+private static Optional<Found> first(List<ShardAnswer> answers, Optional<MergeOrder> order) {
         Found best = null;
         for (ShardAnswer answer : answers) {
             RawCursor document = answer.replyOrThrow()

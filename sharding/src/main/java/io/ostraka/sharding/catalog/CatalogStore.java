@@ -1,5 +1,6 @@
 package io.ostraka.sharding.catalog;
 
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.bson.RawDocument;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +39,10 @@ public interface CatalogStore {
      */
     void commit(List<Change> changes);
 
-    /** A cluster time after all that were given before. */
+    /** Returns the collections as they were at a time, for reading. Its reads throw SnapshotTooOld if that has expired. */
+default CatalogStore at(BsonTimestamp time) { throw ErrorCode.SNAPSHOT_TOO_OLD.because("This catalog keeps no history"); }
+
+/** A cluster time after all that were given before. */
     BsonTimestamp tick();
 
     /**

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.catalog;
 
+import org.bson.BsonTimestamp;
 import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.DATABASE_DIFFER_CASE;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
@@ -54,7 +55,10 @@ public final class ClusterCatalog {
         this.history = new PlacementHistory(store, ids);
     }
 
-    /** Since when what is where. */
+    /** Returns the catalog of a past time, for reading. */
+public ClusterCatalog at(BsonTimestamp time) { return new ClusterCatalog(store.at(time), changelog, clock, ids); }
+
+/** Since when what is where. */
     public PlacementHistory history() {
         return history;
     }

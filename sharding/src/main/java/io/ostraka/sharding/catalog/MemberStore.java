@@ -1,5 +1,7 @@
 package io.ostraka.sharding.catalog;
 
+import io.ostraka.core.error.ErrorCode;
+import java.util.function.Supplier;
 import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 
 import io.ostraka.core.bson.RawDocument;
@@ -41,7 +43,7 @@ public final class MemberStore implements CatalogStore {
     private final HybridClock clusterClock;
     private final Clock clock;
     private final Operation duty;
-    private final AtomicLong lastTick = new AtomicLong();
+    private final AtomicLong lastTick = new AtomicLong(); private Supplier<View> snapshots;
 
     /** @param duty what its commits are part of: killed when the member stops leading, as what was evaluated then is not true any more */
     public MemberStore(
@@ -58,8 +60,14 @@ public final class MemberStore implements CatalogStore {
         this.format = format;
         this.clusterClock = clusterClock;
         this.clock = clock;
-        this.duty = duty;
-    }
+        this.duty = duty; snapshots = views::open; }
+
+@Override
+public CatalogStore at(BsonTimestamp time) {
+if (Long.compareUnsigned(views.time(), time.getValue()) < 0) { clusterClock.heard(time, true); atomicWrite.noop(operation()); }
+MemberStore past = new MemberStore(views, collectionWriter, atomicWrite, format, clusterClock, clock, duty);
+past.snapshots = () -> views.at(time.getValue()).orElseThrow(() -> ErrorCode.SNAPSHOT_TOO_OLD.because("The config servers no longer have the routing table of time (%d, %d). Start a new snapshot, or raise their minSnapshotHistoryWindowInSeconds.", time.getValue() >>> 32, Integer.toUnsignedLong(time.getInc())));
+return past; }
 
     /** Makes the capped collections there must be; nothing where they are. */
     public void prepare() {
@@ -90,7 +98,7 @@ public final class MemberStore implements CatalogStore {
     @Override
     public List<RawDocument> raw(String collection, BsonDocument filter) {
         List<RawDocument> found = new ArrayList<>();
-        try (View view = views.open()) {
+        try (View view = snapshots.get()) {
             Optional<CollectionEntry> entry = view.find(namespace(collection));
             if (entry.isEmpty()) {
                 return found;
@@ -111,7 +119,7 @@ public final class MemberStore implements CatalogStore {
 
     @Override
     public Optional<BsonDocument> get(String collection, BsonValue id) {
-        try (View view = views.open()) {
+        try (View view = snapshots.get()) {
             return view.find(namespace(collection))
                     .flatMap(entry -> Lookup.byId(view, entry, KeyString.of(id)))
                     .map(found -> found.document().toBson());

@@ -69,7 +69,7 @@ public final class PlacementHistory {
             boolean isNewer = entry.getTimestamp("timestamp").compareTo(other.getTimestamp("timestamp")) > 0;
             BsonDocument newer = isNewer ? entry : other;
             latest.put(entry.getString("nss").getValue(), newer);
-            if (newer.getTimestamp("timestamp").getTime() < wallMillis / 1_000 - KEPT_SECONDS) {
+            if (Integer.toUnsignedLong(newer.getTimestamp("timestamp").getTime()) < wallMillis / 1_000 - KEPT_SECONDS) {
                 gone.add(new CatalogStore.Change.Delete(HISTORY, (isNewer ? other : entry).get("_id")));
             }
         }

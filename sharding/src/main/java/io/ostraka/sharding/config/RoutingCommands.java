@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config;
 
+import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
@@ -39,7 +40,7 @@ import org.bson.BsonString;
  * What routers and shards ask to learn about placement.
  *
  * <pre>
- * { _configsvrGetRouting: "db.coll", since: {e, t, v}? }  →
+ * { _configsvrGetRouting: "db.coll", since: {e, t, v}?, at: Timestamp? }  →
  *     { database: {primary, version}?, tracked: false }
  *   | { database, tracked: true, uuid, key, unique, unsplittable, epoch, timestamp, full: bool, chunks: BinData(ChunkCodec),
  *       chunkBytes, clusterChunkBytes, autosplit, formerly: [uuid ...], defaultCollation? }
@@ -91,11 +92,9 @@ final class RoutingCommands {
 
     private BsonDocument routing(GetRoutingRequest request, Operation operation) {
         services.store().checkPresent();
-        BsonDocument reply = new BsonDocument();
-        services.catalog()
-                .database(request.namespace().database())
+        ClusterCatalog catalog = request.at().map(services.catalog()::at).orElseGet(services::catalog); BsonDocument reply = new BsonDocument(); catalog.database(request.namespace().database())
                 .ifPresent(row -> reply.append("database", brief(row)));
-        Optional<RoutingTable> table = services.catalog().table(request.namespace());
+        Optional<RoutingTable> table = catalog.table(request.namespace());
         reply.append("tracked", BsonBoolean.valueOf(table.isPresent()));
         if (table.isEmpty()) {
             BsonDocument rename =
@@ -109,8 +108,8 @@ final class RoutingCommands {
         RoutingTable.Head head = table.get().head();
         boolean full =
                 request.since().isEmpty() || !request.since().get().generation().equals(head.generation());
-        byte[] chunks = ChunkCodec.encode(services.catalog().changedSince(table.get(), request.since()));
-        Optional<CollectionRow> row = services.catalog().collection(request.namespace());
+        byte[] chunks = ChunkCodec.encode(catalog.changedSince(table.get(), request.since()));
+        Optional<CollectionRow> row = catalog.collection(request.namespace());
         long chunkBytes = row.map(found -> services.settings().chunkBytes(found))
                 .orElseGet(() -> services.settings().chunkBytes());
         boolean autosplit = services.settings().autosplit() && head.splittable();

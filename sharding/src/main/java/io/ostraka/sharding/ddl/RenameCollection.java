@@ -25,7 +25,8 @@ import org.bson.BsonString;
  * taken. {@code commit}: the catalog knows the collection by its new name, in a new generation,
  * and no other one by it: from one moment to the next readers find this one. {@code rename}: all
  * shards but one follow, which takes the reserved name away; until then requests under either name start again.
- * {@code tell}: that one follows and tells change streams. {@code release}: the reserved name is given back.
+ * {@code tell}: that one follows and tells change streams. {@code unblock}: the others accept writes again.
+ * {@code release}: the reserved name is given back.
  *
  * <p><b>On abort.</b> In reserve, and by the catalog in commit if the collection is gone or its new name is taken by
  * then: nothing has changed yet.
@@ -62,10 +63,7 @@ public final class RenameCollection extends LinearCoordinator<RenameCollection.S
         RESERVE,
         COMMIT,
         RENAME,
-        TELL,
-        RELEASE,
-        DONE
-    }
+        TELL, UNBLOCK, RELEASE, DONE }
 
     private final Namespace from;
     private final Namespace to;
@@ -75,6 +73,8 @@ public final class RenameCollection extends LinearCoordinator<RenameCollection.S
     private final Optional<UUID> replaced;
     /** Why it was stopped, as a reply. */
     private BsonDocument error;
+
+private boolean ordered;
 
     /**
      * A rename to be begun.
@@ -112,7 +112,10 @@ public final class RenameCollection extends LinearCoordinator<RenameCollection.S
         this.error = error;
     }
 
-    public static RenameCollection of(BsonDocument stored) {
+    /** Sets whether all shards block writes until the rename event is written. Earlier releases cannot. */
+public RenameCollection ordered(boolean blocks) { ordered = blocks; return this; }
+
+public static RenameCollection of(BsonDocument stored) {
         List<ShardId> shards = ShardNames.of(stored.getArray("shards"));
         return new RenameCollection(
                 Namespace.parse(stored.getDocument("_id").getString("ns").getValue()),
@@ -122,7 +125,7 @@ public final class RenameCollection extends LinearCoordinator<RenameCollection.S
                 Optional.ofNullable(stored.getDocument("reservation", null)).map(Reservation::of),
                 Optional.ofNullable(stored.getBinary("replaced", null)).map(BsonBinary::asUuid),
                 State.valueOf(stored.getString("state").getValue()),
-                stored.getDocument("error", new BsonDocument()));
+                stored.getDocument("error", new BsonDocument())).ordered(stored.getBoolean("ordered", BsonBoolean.FALSE).getValue());
     }
 
     @Override
@@ -143,7 +146,7 @@ public final class RenameCollection extends LinearCoordinator<RenameCollection.S
                 .append("to", new BsonString(to.toString()))
                 .append("uuid", new BsonBinary(uuid))
                 .append("shards", ShardNames.toBson(shards))
-                .append("error", error);
+                .append("ordered", BsonBoolean.valueOf(ordered)).append("error", error);
         reservation.ifPresent(name -> stored.append("reservation", name.toBson()));
         replaced.ifPresent(old -> stored.append("replaced", new BsonBinary(old)));
         return stored;
@@ -162,7 +165,7 @@ public final class RenameCollection extends LinearCoordinator<RenameCollection.S
         return switch (done) {
             case SETTLE -> replaced.isPresent() ? State.CLEAR : reservation.isPresent() ? State.RESERVE : State.COMMIT;
             case CLEAR -> State.COMMIT;
-            case TELL -> State.DONE;
+            case TELL -> ordered ? State.UNBLOCK : State.DONE; case UNBLOCK -> State.DONE;
             case NEW, RENAME, RESERVE, COMMIT, RELEASE, DONE -> super.after(done);
         };
     }
@@ -178,7 +181,7 @@ public final class RenameCollection extends LinearCoordinator<RenameCollection.S
                 error = why.toReply();
                 yield Optional.of(reservation.isPresent() ? State.RELEASE : State.DONE);
             }
-            case NEW, SETTLE, CLEAR, RENAME, TELL, RELEASE, DONE -> Optional.empty();
+            case NEW, SETTLE, CLEAR, RENAME, TELL, UNBLOCK, RELEASE, DONE -> Optional.empty();
         };
     }
 
@@ -191,14 +194,13 @@ public final class RenameCollection extends LinearCoordinator<RenameCollection.S
             case RESERVE -> reserve(reservation.orElseThrow());
             case COMMIT -> new Effect.Rename("commit", from, to, uuid, replaced);
             case RENAME ->
-                Effect.Call.toAll("rename", shards.subList(0, shards.size() - 1), command(/* unseen= */ true));
-            case TELL -> Effect.Call.toAll("tell", List.of(shards.getLast()), command(/* unseen= */ false));
+                Effect.Call.toAll("rename", shards.subList(0, shards.size() - 1), command(/* unseen= */ true, ordered)); case UNBLOCK -> Effect.Call.toAll("unblock", shards.subList(0, shards.size() - 1), command(/* unseen= */ true, false)); case TELL -> Effect.Call.toAll("tell", List.of(shards.getLast()), command(/* unseen= */ false, false));
             case RELEASE -> release(reservation.orElseThrow());
         };
     }
 
-    private BsonDocument command(boolean unseen) {
-        return new RenameCollectionRequest(from, to, uuid, reservation.map(Reservation::uuid), replaced, unseen)
+    private BsonDocument command(boolean unseen, boolean hold) {
+        return new RenameCollectionRequest(from, to, uuid, reservation.map(Reservation::uuid), replaced, unseen, hold)
                 .toBson();
     }
 

@@ -317,7 +317,10 @@ public final class PlacementCommands {
     private BsonDocument rename(RenameCollectionRequest request, Operation operation) {
         Namespace to = request.to();
         if (isHere(request.namespace(), request.uuid())) {
-            // What has the name here is reserved for this, or the client wants it dropped.
+            if (request.hold()) {
+// Learning of the rename blocks the collection, and the block survives the new name.
+var _ = refresher.refresh(request.namespace(), operation); }
+// What has the name here is reserved for this, or the client wants it dropped.
             writer(request.unseen()).rename(request.namespace(), to, true, operation);
         } else if (request.replaced().filter(old -> isHere(to, old)).isPresent()) {
             boolean ignored =
@@ -329,8 +332,7 @@ public final class PlacementCommands {
                 .filter(found ->
                         !found.equals(request.uuid()) && !request.reserved().equals(Optional.of(found)));
         refresher.forget(request.namespace());
-        refresher.forget(to);
-        boolean hasName = refresher
+        refresher.forget(to); if (request.hold() && isHere(to, request.uuid())) { return new BsonDocument(); } boolean hasName = refresher
                 .refreshAndRelease(to, operation)
                 .table()
                 .filter(table -> table.head().uuid().equals(request.uuid()))

@@ -1,5 +1,8 @@
 package io.ostraka.sharding.shard;
 
+import io.ostraka.command.request.RoutingRequests.GetRoutingRequest;
+import org.bson.BsonTimestamp;
+import io.ostraka.core.placement.PastPlacements;
 import static io.ostraka.core.error.ErrorCode.RESHARD_COLLECTION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
 import static io.ostraka.core.error.ErrorCode.STALE_DB_VERSION;
@@ -50,7 +53,7 @@ public final class ShardGuard implements PlacementGuard {
 
     private static final Set<String> WRITES = Set.of("insert", "update", "delete", "findAndModify", "bulkWrite");
 
-    private final boolean ofConfigServer;
+    private final boolean ofConfigServer; private final PastPlacements<Optional<Ownership>> past = new PastPlacements<>(ownership -> ownership.map(each -> each.owned().asList().size()).orElse(0));
     private final CompletableFuture<Parts> first = new CompletableFuture<>();
     private volatile Parts parts;
     private final Map<String, BsonDocument> databases = new ConcurrentHashMap<>();
@@ -353,4 +356,10 @@ public final class ShardGuard implements PlacementGuard {
                 operation.options().shardVersion().map(PlacementVersion::of).orElse(PlacementVersion.UNTRACKED);
         return stale(collection.namespace(), received, mine);
     }
+
+@Override
+public Optional<Ownership> ownershipAt(Operation operation, Namespace namespace, BsonTimestamp time) { return past.get(namespace, time, () -> {
+BsonDocument reply = parts().config().ask(new GetRoutingRequest(namespace, Optional.empty(), Optional.of(time)).toBson(), operation);
+ShardId shard = parts().identity().get().orElseThrow().shard();
+return KnownPlacement.of(namespace, reply, Optional.empty()).table().map(table -> Ownership.of(table.key(), table.versionOf(shard), table.rangesOf(shard))); }); }
 }

@@ -1,5 +1,7 @@
 package io.ostraka.node.command.support;
 
+import io.ostraka.core.placement.PlacementVersion;
+import io.ostraka.command.transaction.SnapshotTime;
 import io.ostraka.node.prepared.ReadScope;
 import org.rocksdb.Snapshot;
 import org.bson.BsonString;
@@ -94,7 +96,8 @@ public final class SnapshotOpener {
     /** Opens a snapshot for a command that reads the documents of a scope. */
     public Opened open(Operation operation, Namespace namespace, ReadScope scope) {
         operation.client().permit().check(namespace);
-        if (!PastState.isVersioned(namespace) && time(operation, "atClusterTime").isPresent()) { throw INVALID_OPTIONS.because("Cannot read from the %s collection with readConcern level snapshot", namespace); } guard.arrive(operation, namespace);
+        if (!PastState.isVersioned(namespace) && time(operation, "atClusterTime").isPresent()) { throw INVALID_OPTIONS.because("Cannot read from the %s collection with readConcern level snapshot", namespace); } Optional<Opened> past = SnapshotTime.of(operation).filter(_ -> operation.options().shardVersion().filter(version -> !PlacementVersion.of(version).generation().isUntracked()).isPresent()).flatMap(time -> openAsRouted(operation, namespace, scope, time));
+if (past.isPresent()) { return past.get(); } guard.arrive(operation, namespace);
         try {
             return openChecked(operation, namespace, scope);
         } catch (CommandException error) {
@@ -106,7 +109,16 @@ public final class SnapshotOpener {
         }
     }
 
-    private Opened openChecked(Operation operation, Namespace namespace, ReadScope scope) {
+    /** Opens a snapshot read if it was routed by the placement of its time, whatever has changed since. */
+private Optional<Opened> openAsRouted(Operation operation, Namespace namespace, ReadScope scope, BsonTimestamp time) {
+View view = view(operation, scope);
+Optional<View> routed = Optional.empty();
+try {
+routed = SnapshotPlacement.asRouted(operation, namespace, view, () -> guard.ownershipAt(operation, namespace, time));
+return routed.map(owned -> new Opened(owned, owned.readable(namespace)));
+} finally { if (routed.isEmpty()) { view.close(); } } }
+
+private Opened openChecked(Operation operation, Namespace namespace, ReadScope scope) {
         View view = view(operation, scope);
         try {
             Optional<CollectionEntry> collection = view.find(namespace);
@@ -278,7 +290,8 @@ else if (concern.get("afterClusterTime") instanceof BsonTimestamp after) { Prepa
         if (Long.compareUnsigned(views.time(), time.getValue()) < 0) {
             // The time is from another shard, so an idle member would never reach it.
             parts.clock().heard(time, operation.client().ofCluster());
-            if (Long.compareUnsigned(parts.clock().reading().getValue(), time.getValue()) < 0) {
+            if (parts.clock().reading().compareTo(time) < 0 && parts.set().group().leadership().isEmpty()) { parts.set().askForNoop(operation); // The reply has the primary's time.
+} if (Long.compareUnsigned(parts.clock().reading().getValue(), time.getValue()) < 0) {
                 throw INVALID_OPTIONS.because("%s value must not be greater than the current clusterTime", what);
             }
             if (parts.set().group().leadership().isPresent()) {

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config.collections;
 
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.command.request.CatalogRequests.ClusterRenameRequest;
 import io.ostraka.command.request.CollectionUuid;
 import io.ostraka.core.error.CommandException;
@@ -151,7 +152,7 @@ final class ClusterRename {
                 CollectionDdlCommands.shards(services, CollectionDdlCommands.owner(services, request.from()));
         services.driver()
                 .run(
-                        new RenameCollection(request.from(), request.to(), from.uuid(), shards, reservation, replaced),
+                        new RenameCollection(request.from(), request.to(), from.uuid(), shards, reservation, replaced).ordered(DataFormat.ORDERED_RENAME.isAllowedIn(services.store().formatVersion())),
                         () -> checkTarget(request, from, replaced, operation),
                         operation.deadline());
         return new BsonDocument("renamed", BsonBoolean.TRUE);
