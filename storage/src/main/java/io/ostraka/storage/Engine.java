@@ -42,19 +42,13 @@ public final class Engine implements AutoCloseable {
     /** Each pass adds a level 0 file, and leaves what was written meanwhile. */
     private static final int BACKLOG_PASSES = 3;
 
-    /** Where what was written is safe when a call returns. */
-    public enum Journal {
-        /** RocksDB's own log, synced: this database is the only place. */
-        SYNCED,
-        /** Another log, that of the replica group, holds it: ours is off. */
-        ELSEWHERE
-    }
+
 
     private final Path folder;
     private final StorageResources resources;
     private final WriteOptions synced = new WriteOptions().setSync(true);
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
-    private volatile Journal journal;
+
     private volatile StoreHandles opened;
     private final Set<ReadView> views = ConcurrentHashMap.newKeySet();
     // Readers of this lock use the database; its writers close or replace it.
@@ -67,22 +61,22 @@ public final class Engine implements AutoCloseable {
     private volatile boolean shuttingDown;
     private volatile StorageFailure failure;
 
-    private Engine(Path folder, StorageResources resources, StoreHandles opened, Journal journal) {
+    private Engine(Path folder, StorageResources resources, StoreHandles opened) {
         this.folder = folder;
         this.resources = resources;
         this.opened = opened;
         idle = new IdleWalks(resources.limits().memtableBytes(), this::closeIdle);
-        this.journal = journal;
+        
     }
 
     /** Opens the database in a folder, made if it is not there. The folder is the caller's alone. */
-    public static Engine open(Path folder, StorageResources resources, Journal journal) {
+    public static Engine open(Path folder, StorageResources resources) {
         try {
             FolderCopy.recover(folder);
         } catch (IOException e) {
             throw new StorageFailure("Cannot roll back the checkpoint installation in " + folder, e);
         }
-        return new Engine(folder, resources, StoreHandles.open(folder, resources), journal);
+        return new Engine(folder, resources, StoreHandles.open(folder, resources));
     }
 
     /** What a reader is told whose view was closed under it. */
@@ -97,23 +91,9 @@ public final class Engine implements AutoCloseable {
         return opened.handles().get(family);
     }
 
-    /** From now on what is written is safe elsewhere, or no more; what was written before is in files when this returns. */
-    public void setJournal(Journal journal) {
-        use.writeLock().lock();
-        try {
-            check();
-            if (journal == Journal.ELSEWHERE) {
-                flush();
-            }
-            this.journal = journal;
-        } finally {
-            use.writeLock().unlock();
-        }
-    }
 
-    public Journal journal() {
-        return journal;
-    }
+
+
 
     Path folder() {
         return folder;
@@ -152,7 +132,7 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Writes a batch: all of it is visible, and as durable as the journal says, when this returns.
+     * Writes a batch: all of it is visible, and synced to RocksDB's write-ahead log, when this returns.
      *
      * @return {@link ReadView#sequence} of a view that sees it and nothing later, if nobody else writes meanwhile
      */
@@ -161,7 +141,7 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Writes a batch that a {@link JournalWriter} records, bypassing RocksDB's journal. Until the next {@link #flush},
+     * Writes a batch that another log records, bypassing RocksDB's journal. Until the next {@link #flush},
      * all batches must be written this way.
      *
      * @param awaitDurable runs before the batch becomes visible; if it throws, nothing is written
@@ -170,12 +150,15 @@ public final class Engine implements AutoCloseable {
         return write(batch, true, awaitDurable);
     }
 
-    private long write(Batch batch, boolean loggedElsewhere, Runnable awaitDurable) {
+    /** Writes a batch that is already durable elsewhere, or need not be. */
+public long writeUnlogged(Batch batch) { return write(batch, true, () -> {}); }
+
+private long write(Batch batch, boolean loggedElsewhere, Runnable awaitDurable) {
         use.readLock().lock();
         try {
             check();
             long sequence = opened.write(
-                    loggedElsewhere || journal == Journal.ELSEWHERE ? unlogged : synced, batch, awaitDurable);
+                    loggedElsewhere ? unlogged : synced, batch, awaitDurable);
             watches.forEach(watch -> watch.wrote(batch));
             idle.wrote(batch.sizeBytes());
             files.wrote(batch.sizeBytes());
@@ -195,15 +178,11 @@ public final class Engine implements AutoCloseable {
 
     /** The database as it is now. The caller closes it. */
     public ReadView read() {
-        return read(null);
-    }
-
-    /** The same with rows laid over it that are not in the database. */
-    public ReadView read(Overlay overlay) {
+        
         use.readLock().lock();
         try {
             check();
-            ReadView view = new ReadView(this, opened, overlay);
+            ReadView view = new ReadView(this, opened);
             views.add(view);
             return view;
         } finally {

@@ -92,8 +92,7 @@ record StoreHandles(
         DBOptions databaseOptions = databaseOptions(resources, limits);
         options.add(databaseOptions);
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
-        families.add(new ColumnFamilyDescriptor(
-                RocksDB.DEFAULT_COLUMN_FAMILY, familyOptions(Family.META, resources, options)));
+        
         for (Family family : Family.values()) {
             families.add(new ColumnFamilyDescriptor(family.label(), familyOptions(family, resources, options)));
         }
@@ -106,7 +105,7 @@ record StoreHandles(
             RocksDB store = RocksDB.open(databaseOptions, folder.toString(), families, all);
             Map<Family, ColumnFamilyHandle> handles = new EnumMap<>(Family.class);
             for (Family family : Family.values()) {
-                handles.put(family, all.get(handles.size() + 1));
+                handles.put(family, all.get(handles.size()));
             }
             try {
                 StoreIntegrity.verifyTables(folder, store, limits.verifyBytes());
@@ -191,7 +190,7 @@ record StoreHandles(
                     .setMaxCompactionBytes(MAX_COMPACTION_BYTES)
                     // Each index seek visits every level 0 file, while record reads have a cache and a filter.
                     .setLevel0FileNumCompactionTrigger(
-                            family == Family.RECORDS || family == Family.OPLOG ? 12 : IndexCompaction.LEVEL_0_FILES)
+                            family == Family.INDEX || family == Family.META ? IndexCompaction.LEVEL_0_FILES : 12)
                     .setLevel0SlowdownWritesTrigger(2 * IndexCompaction.BULK_LEVEL_0_FILES)
                     .setLevel0StopWritesTrigger(3 * IndexCompaction.BULK_LEVEL_0_FILES)
                     .setCompressionType(CompressionType.LZ4_COMPRESSION)
@@ -204,10 +203,10 @@ record StoreHandles(
     /** Returns the options that RocksDB's Java API accepts only as text. */
     private static ColumnFamilyOptions parsedOptions(Family family) {
         // RocksDB rewrites each bottommost file once no snapshot needs its sequence numbers, to drop old versions. The
-        // oplog has none, and each truncation covers the earlier ones.
+        // oplog and the undo records have none, and each truncation covers the earlier ones.
         Properties text = new Properties();
         text.setProperty(
-                "bottommost_file_compaction_delay", Integer.toString(family == Family.OPLOG ? Integer.MAX_VALUE : 0));
+                "bottommost_file_compaction_delay", Integer.toString(family == Family.OPLOG || family == Family.UNDO ? Integer.MAX_VALUE : 0));
         return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(text));
     }
 

@@ -17,12 +17,12 @@ class CompactionSpaceTest {
         byte[] value = new byte[1 << 20];
         new Random(1).nextBytes(value);
         try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
-                Engine engine = Engine.open(directory, resources, Engine.Journal.ELSEWHERE)) {
+                Engine engine = Engine.open(directory, resources)) {
             engine.tuneCompaction(free);
             for (int version = 0; version < 30; version++) {
                 try (Batch batch = engine.batch()) {
                     records.put(batch, RecordId.of(1), value);
-                    engine.write(batch);
+                    engine.writeUnlogged(batch);
                 }
                 engine.flush();
             }
@@ -41,7 +41,7 @@ class CompactionSpaceTest {
                     .isGreaterThanOrEqualTo(value.length);
             try (Batch drop = engine.batch()) {
                 records.deleteAll(drop);
-                engine.write(drop);
+                engine.writeUnlogged(drop);
             }
             assertThat(files.remainingBytes(Family.RECORDS, records.start(), records.end()))
                     .isZero();
@@ -58,10 +58,10 @@ class CompactionSpaceTest {
         byte[] value = new byte[10 << 20];
         new Random(1).nextBytes(value);
         try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
-                Engine engine = Engine.open(directory, resources, Engine.Journal.ELSEWHERE);
+                Engine engine = Engine.open(directory, resources);
                 Batch batch = engine.batch()) {
             records.put(batch, RecordId.of(1), value);
-            engine.write(batch);
+            engine.writeUnlogged(batch);
             engine.flush();
             // The output fits, but would leave too little to replicate.
             assertThatThrownBy(() -> engine.files()

@@ -14,7 +14,7 @@ class IdleIteratorTest {
     void aReleasedIteratorResumesInItsSnapshot(@TempDir Path directory) {
         RecordStore records = new RecordStore(1);
         try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
-                Engine engine = Engine.open(directory, resources, Engine.Journal.SYNCED);
+                Engine engine = Engine.open(directory, resources);
                 Batch insert = engine.batch();
                 Batch drop = engine.batch()) {
             for (byte i = 1; i <= 3; i++) {

@@ -1,10 +1,12 @@
 package io.ostraka.node.disk;
 
+import io.ostraka.node.change.OplogRow;
+import io.ostraka.storage.undo.UndoRecords;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
-import io.ostraka.node.apply.Applier;
+import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -57,7 +59,7 @@ final class SpaceReclaimer {
     /** The idents, or for the oplog the cluster times, from {@code from} up to {@code to}. */
     private record Range(Family family, long from, long to, boolean deleted) {
         byte[] key(long bound) {
-            return family == Family.OPLOG ? Applier.oplogKey(bound, 0) : new RecordStore((int) bound).start();
+            return switch (family) { case OPLOG -> OplogRow.key(bound, 0); case UNDO -> UndoRecords.start(bound); default -> new RecordStore((int) bound).start(); };
         }
     }
 
@@ -85,7 +87,7 @@ final class SpaceReclaimer {
     private record JobKey(Family family, long from, boolean deleted) {}
 
     private final Engine engine;
-    private final Applier applier;
+    private final StateMachine machine;
     private final Views views;
     private final Clock clock;
     private final Map<JobKey, Job> jobs = new LinkedHashMap<>();
@@ -99,9 +101,9 @@ final class SpaceReclaimer {
 
     private boolean started;
 
-    SpaceReclaimer(Engine engine, Applier applier, Views views, Clock clock) {
+    SpaceReclaimer(Engine engine, StateMachine machine, Views views, Clock clock) {
         this.engine = engine;
-        this.applier = applier;
+        this.machine = machine;
         this.views = views;
         this.clock = clock;
     }
@@ -109,7 +111,7 @@ final class SpaceReclaimer {
     /** Finds the ranges that are worth compacting. */
     void plan(boolean diskLow) {
         double gain = diskLow ? MIN_GAIN_ON_LOW_DISK : MIN_GAIN;
-        applier.takeDeletedBytes().forEach((ident, bytes) -> deletedBytes.merge(ident, bytes, Long::sum));
+        machine.statistics().takeDeletedBytes().forEach((ident, bytes) -> deletedBytes.merge(ident, bytes, Long::sum));
         try (View view = views.open()) {
             Catalog catalog = view.catalog();
             Set<Range> dropped = new LinkedHashSet<>(
@@ -121,7 +123,7 @@ final class SpaceReclaimer {
                             .mapToInt(IndexEntry::ident),
                     catalog));
             dropped.add(new Range(Family.OPLOG, 0, view.oplogFrom(), true));
-            finished.retainAll(dropped);
+            dropped.add(new Range(Family.UNDO, 0, view.historyStart(), true)); finished.retainAll(dropped);
             for (Range range : dropped) {
                 if (!finished.contains(range) && isWorthwhile(range, gain)) {
                     add(range);
@@ -141,9 +143,7 @@ final class SpaceReclaimer {
                                             && addCollection(entry))
                                     .orElse(true));
         }
-        if (diskLow && !jobs.isEmpty()) {
-            views.history().discardPast();
-        }
+        
     }
 
     /** Finds what the counts of deleted bytes miss: overwritten documents, and deletions before a restart. */
@@ -194,10 +194,10 @@ final class SpaceReclaimer {
         return new Range(family, ident, ident + 1L, false);
     }
 
-    private static List<Range> gaps(Family family, IntStream used, Catalog catalog) {
+    private List<Range> gaps(Family family, IntStream used, Catalog catalog) {
         List<Range> gaps = new ArrayList<>();
         int from = 1;
-        for (int ident : IntStream.concat(used.sorted(), IntStream.of(catalog.highestIdent() + 1))
+        for (int ident : IntStream.concat(IntStream.concat(used, machine.retainedIdents().stream().mapToInt(Integer::intValue).filter(each -> each <= catalog.highestIdent())).sorted(), IntStream.of(catalog.highestIdent() + 1))
                 .toArray()) {
             if (ident > from) {
                 gaps.add(new Range(family, from, ident, true));
@@ -210,8 +210,7 @@ final class SpaceReclaimer {
     private boolean isWorthwhile(Range range, double gain) {
         long size = size(range);
         return size >= MIN_BYTES
-                && (range.family() != Family.OPLOG
-                        || size >= gain * size(new Range(Family.OPLOG, range.to(), -1, false)));
+                && (range.family() == Family.RECORDS || range.family() == Family.INDEX || size >= gain * size(new Range(range.family(), range.to(), -1, false)));
     }
 
     private long size(Range range) {
@@ -260,7 +259,7 @@ final class SpaceReclaimer {
             if (!job.flushed) {
                 engine.files().checkRoomToCompact();
                 engine.flush();
-                engine.files().unlessFrozen(applier::trimJournal);
+                engine.files().unlessFrozen(machine::trimJournal);
                 jobs.values().forEach(each -> each.flushed = true);
             }
             job.position = engine.files().compactStep(range.family(), job.position, end, Math.max(live, job.liveBytes));

@@ -1,5 +1,6 @@
 package io.ostraka.node.transaction;
 
+import io.ostraka.node.prepared.ReadScope;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION;
 import static io.ostraka.core.error.ErrorCode.UPDATED_TOO_LARGE;
@@ -160,13 +161,15 @@ public final class TransactionWriter {
         return collection;
     }
 
-    private Optional<CollectionEntry> found(Namespace namespace) {
+    private Optional<CollectionEntry> found(Namespace namespace) { return found(namespace, new ReadScope(namespace::equals, _ -> false)); }
+
+private Optional<CollectionEntry> found(Namespace namespace, ReadScope scope) {
         if (OWN_DATABASES.contains(namespace.database())) {
             throw OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
                     "Cannot perform operations on the collections of '%s' in a transaction", namespace.database());
         }
         Optional<CollectionEntry> collection =
-                transaction.viewOf(namespace::equals, operation).find(namespace);
+                transaction.viewOf(scope, operation).find(namespace);
         if (transaction.routing().isPresent()) {
             SnapshotPlacement.check(
                     operation, namespace, collection, parts.views().catalog().find(namespace));
@@ -218,10 +221,9 @@ public final class TransactionWriter {
 
     /** Locks a document's unique keys, and checks that they are free both in the snapshot and now. */
     private void take(CollectionEntry collection, RecordId id, List<DocumentKeys> keys, List<DocumentKeys> before) {
-        if (!transaction.locks().tryKeys(UniqueCheck.toLock(keys))) {
-            throw conflict(collection);
-        }
-        try (UniqueCheck unique = new UniqueCheck(transaction.view(), collection)) {
+        lockKeys(collection, keys);
+        // A prepared transaction that held one of these keys has been decided by now.
+try (UniqueCheck unique = new UniqueCheck(transaction.viewOf(ReadScope.NOTHING, operation), collection)) {
             unique.take(id, keys, before);
         }
         try (View now = parts.views().open()) {
@@ -240,7 +242,9 @@ public final class TransactionWriter {
         }
     }
 
-    /** Whether a document that this transaction has not written holds a key now. */
+    private void lockKeys(CollectionEntry collection, List<DocumentKeys> keys) { if (!transaction.locks().tryKeys(UniqueCheck.toLock(keys))) { throw conflict(collection); } }
+
+/** Whether a document that this transaction has not written holds a key now. */
     private boolean isTaken(View now, CollectionEntry collection, IndexEntry index, KeyString key) {
         try (KeyLookup equal = now.lookup(index)) {
             for (boolean on = equal.first(key.bytes()); on; on = equal.next()) {
@@ -288,7 +292,7 @@ public final class TransactionWriter {
 
     private EditOutcome first(
             Namespace namespace, Selection selection, Edit edit, Optional<Supplier<RawDocument>> upsert) {
-        Optional<CollectionEntry> collection = found(namespace);
+        Optional<CollectionEntry> collection = found(namespace, ReadScope.of(namespace, selection));
         Optional<Row> row = collection.flatMap(entry -> {
             try (Execution execution = selection.open(transaction.view(), entry)) {
                 return Optional.ofNullable(execution.next());
@@ -321,7 +325,7 @@ public final class TransactionWriter {
     }
 
     private EditOutcome all(Namespace namespace, Selection selection, Edit edit, Optional<WriteScope> within) {
-        Optional<CollectionEntry> collection = found(namespace);
+        Optional<CollectionEntry> collection = found(namespace, ReadScope.of(namespace, selection));
         if (collection.isEmpty()) {
             return EditOutcome.NOTHING;
         }
@@ -358,7 +362,7 @@ public final class TransactionWriter {
         Optional<byte[]> keyBefore = DocumentOwnership.shardKey(collection, before);
         if (!transaction.hasTouched(collection.ident(), id)) {
             lock(collection, id, keyBefore);
-            checkUnchanged(collection, id, before);
+            checkUnchanged(collection, id);
             transaction.markTouched(collection.ident(), id);
         }
         checkOwned(collection, keyBefore);
@@ -369,7 +373,8 @@ public final class TransactionWriter {
             return outcome;
         }
         List<DocumentKeys> keysBefore = parts.indexer().keys(collection, before);
-        after.ifPresent(document -> checkAfter(collection, id, before, document, many));
+        // An insert of a key that this write frees must wait for the outcome.
+lockKeys(collection, keysBefore); after.ifPresent(document -> checkAfter(collection, id, before, document, many));
         if (after.isEmpty() || relocates(collection, after.get())) {
             after.ifPresent(transaction::relocate);
             transaction.changes().delete(collection, id, before, keysBefore, true);
@@ -386,9 +391,8 @@ public final class TransactionWriter {
     }
 
     /** Checks, under the document's lock, that it has not changed since the snapshot. */
-    private void checkUnchanged(CollectionEntry collection, RecordId id, RawDocument before) {
-        try (View now = parts.views().open()) {
-            if (!now.document(collection, id).equals(Optional.of(before))) {
+    private void checkUnchanged(CollectionEntry collection, RecordId id) { try (View now = parts.views().open()) {
+            if (now.hasChangedSince(transaction.snapshotTime(), collection, id)) {
                 throw conflict(collection);
             }
         }
