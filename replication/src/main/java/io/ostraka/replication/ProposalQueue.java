@@ -23,10 +23,9 @@ public final class ProposalQueue {
      *
      * @param fate completed by whoever decides them
      */
-    public record Pending(Leadership under, List<byte[]> proposals, CompletableFuture<Fate> fate) implements Item {
-        /** Of all of them. */
-        public int bytes() {
-            return proposals.stream().mapToInt(proposal -> proposal.length).sum();
+    public record Pending(Leadership under, List<byte[]> proposals, long appliedBytes, CompletableFuture<Fate> fate) implements Item {
+        /** Their size in the log or when applied, whichever is more. */
+public int bytes() { return Math.clamp(appliedBytes, proposals.stream().mapToInt(proposal -> proposal.length).sum(), Integer.MAX_VALUE);
         }
     }
 

@@ -75,8 +75,9 @@ private void apply(Proposal proposal, long term, long time, long visibleTime) {
 Optional<Long> commitTime = prepared.decide(data.catalog(), proposal).map(BsonTimestamp::getValue);
 data.startProposal(visibleTime, commitTime.orElse(visibleTime));
 OplogAppender oplog = new OplogAppender(batch, term, time);
-for (Change change : proposal.changes()) {
-switch (change) {
+List<Change> changes = new ArrayList<>(proposal.changes());
+for (int at = 0; at < changes.size(); at++) { switch (changes.get(at)) {
+case Change.PatchRecord patch -> { Change.PutRecord put = patch.applyTo(data.stored(patch.collection(), patch.id())); record(put.collection(), put.id(), put.document()); changes.set(at, put); }
 case Change.PutRecord put -> record(put.collection(), put.id(), put.document());
 case Change.DeleteRecord delete -> record(delete.collection(), delete.id(), null);
 case Change.PutStamped put -> { stamp(put, visibleTime); commitTime = Optional.of(visibleTime); }
@@ -84,8 +85,8 @@ case Change.PutEntry put -> data.putEntry(put);
 case Change.DeleteEntry delete -> data.deleteEntry(delete);
 case Change.Count count -> data.count(count);
 case Change.OfCatalog(var inner) -> redefine(inner, visibleTime);
-case Change.Row row -> oplog.add(row, document(proposal, row.after()));
-case Change.DocumentRow row -> oplog.add(row, document(proposal, row.after()));
+case Change.Row row -> oplog.add(row, document(changes, row.after()));
+case Change.DocumentRow row -> oplog.add(row, document(changes, row.after()));
 case Change.EventStep(var step) -> oplog.startStep(step);
 case Change.TruncateOplog(var below) -> truncateOplog(below);
 case Change.RedoLease lease -> stored.redo().update(lease, time); } }
@@ -114,8 +115,8 @@ batch.put(Family.META, MetaRows.oplogFromKey(), ByteBuffer.allocate(Long.BYTES).
 CommitIndex.truncate(batch, below);
 stored.referenced().truncate(below); }
 
-private static Optional<RawDocument> document(Proposal proposal, int position) {
-return position < 0 ? Optional.empty() : Optional.of(((Change.PutRecord) proposal.changes().get(position)).document()); }
+private static Optional<RawDocument> document(List<Change> changes, int position) {
+return position < 0 ? Optional.empty() : Optional.of(((Change.PutRecord) changes.get(position)).document()); }
 
 /** Returns the {@code operationTime} of each entry. */
 List<Long> times() { return times; }

@@ -54,6 +54,8 @@ void startProposal(long applied, long commit) {
 if (applied != appliedTime) { undo.flush(); }
 appliedTime = applied; commitTime = commit; countersBefore.clear(); created.clear(); }
 
+byte[] stored(int collection, RecordId id) { return Objects.requireNonNull(batch.get(store, Family.RECORDS, new RecordStore(collection).key(id)), "the record to patch"); }
+
 /** Puts a record, or deletes it if {@code document} is null. */
 void record(int collection, RecordId id, @Nullable RawDocument document) {
 byte[] key = new RecordStore(collection).key(id);

@@ -22,7 +22,7 @@ int collection = -1;
 for (Change change : proposal.changes()) {
 switch (change) {
 case Change.PutRecord put -> collection = put.collection();
-case Change.DeleteRecord delete -> collection = delete.collection();
+case Change.PatchRecord patch -> collection = patch.collection(); case Change.DeleteRecord delete -> collection = delete.collection();
 case Change.DocumentRow row when secondary -> rowCounters.count(row.shared());
 case Change.DocumentRow row -> keySampler.written(catalog, collection, row.shared(), row.key());
 case Change.Row row when secondary -> rowCounters.count(row.header());

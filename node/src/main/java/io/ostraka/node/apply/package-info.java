@@ -1,10 +1,9 @@
 /**
- * From decided proposals to the store: the only writer of it.
+ * Writes committed proposals to the store, and keeps their history.
  *
- * <p><b>Way through.</b> The replica group gives entries to {@link io.ostraka.node.apply.Applier}, which turns their
- * Changes into one batch with the counters, the position and the cluster time, and publishes an
- * {@link io.ostraka.node.apply.AppliedState}. {@link io.ostraka.node.apply.Progress} wakes those who wait for it;
- * {@link io.ostraka.node.apply.SnapshotHistory} keeps states of the past for snapshot reads.
+ * <p>The replica group gives entries to {@link io.ostraka.node.apply.StateMachine}. An {@code Applier} turns them into one
+ * batch, and the group's {@code CommitLog} makes it durable. {@link io.ostraka.node.apply.PastState} reads earlier states;
+ * docs/internals/formats.md lists the rows of the history.
  *
  * <p><b>Always.</b> The store never holds half a proposal, nor a position without its effects. Each proposal has one
  * cluster time, greater than all before. A snapshot and the AppliedState found for it belong together.
@@ -16,9 +15,9 @@
  * <table>
  * <caption>Meta rows</caption>
  * <tr><th>key</th><th>value</th></tr>
- * <tr><td>{@code p}</td><td>version (1), incarnation (16), term (8), index (8), cluster time (8), highest ident (4)</td></tr>
+ * <tr><td>{@code p}</td><td>version (1), incarnation (16), term (8), index (8), cluster time (8), highest ident (4), 1 if the writer keeps history (1)</td></tr>
  * <tr><td>{@code c} + ident (4)</td><td>the collection's entry, see {@code node.catalog}</td></tr>
- * <tr><td>{@code n} + ident (4)</td><td>version (1), documents (8), unowned (8), bytes (8), bytes of unowned (8)</td></tr>
+ * <tr><td>{@code n} + ident (4)</td><td>version (1), number, bytes and checksum sum (8 each) of all and of the unowned documents, optional highest record number (8)</td></tr>
  * <tr><td>{@code s} + ident (4) + record number (8)</td><td>the key of the oplog entry that refers to the record; data format 4</td></tr>
  * </table>
  */

@@ -34,6 +34,10 @@
  * <tr><td>10 redo lease</td><td>big-endian: id (16), first needed offset (8), seconds (8), maximum bytes (8); data format 2</td></tr>
  * <tr><td>11 shared header</td><td>a header document without o2, rid and u, for the following document rows; data format 3</td></tr>
  * <tr><td>12 document row</td><td>record id bytes, stmtId as zigzag, document key; 0, or 1 and the update; then as 7; data format 3</td></tr>
+ * <tr><td>13, 14 put and delete exact entry</td><td>as 3; data format 6</td></tr>
+ * <tr><td>15 put record with its own time</td><td>as 9, which has the batch's last time; data format 6</td></tr>
+ * <tr><td>16 event step</td><td>the step; data format 6</td></tr>
+ * <tr><td>17 patch record</td><td>ident, record id bytes, delta bytes, CRC32C of the result as zigzag; data format 6</td></tr>
  * </table>
  *
  * <p>An oplog row in the store: version 2, the term, then header document; 0, or 1 and the document after; 0, or 1 and the document
@@ -49,3 +53,5 @@
  * document's size (4), then a run of one insert up to its document.
  */
 package io.ostraka.node.change;
+
+import java.util.zip.CRC32C;

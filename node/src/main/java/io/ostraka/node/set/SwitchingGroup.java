@@ -38,8 +38,10 @@ public final class SwitchingGroup implements ReplicaGroup {
     }
 
     @Override
-    public CompletableFuture<Fate> propose(Leadership leadership, List<byte[]> proposals) {
-        return current.propose(leadership, proposals);
+    public CompletableFuture<Fate> propose(Leadership leadership, List<byte[]> proposals) { return propose(leadership, proposals, 0); }
+
+@Override public CompletableFuture<Fate> propose(Leadership leadership, List<byte[]> proposals, long appliedBytes) {
+        return current.propose(leadership, proposals, appliedBytes);
     }
 
     @Override

@@ -30,7 +30,7 @@ public final class LaidChanges {
                 case Change.DeleteEntry(var index, var key, var id, var _) ->
                     overlay.delete(Family.INDEX, new IndexStore(index).key(key.bytes(), id));
                 case Change.OfCatalog(var inner) -> after = after.with(inner);
-                case Change.PutStamped _ ->
+                case Change.PatchRecord _ -> throw new IllegalStateException("only the log has patches"); case Change.PutStamped _ ->
                     throw new IllegalStateException("only the server's own records get the time of their proposal");
                 case Change.Count _, Change.EventStep _,
                         Change.Row _,

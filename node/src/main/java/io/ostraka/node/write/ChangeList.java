@@ -35,7 +35,14 @@ import org.bson.BsonDocument;
 
 /** The Changes of one proposal being evaluated: records, index entries, counters and oplog rows kept in step. One thread. */
 public final class ChangeList {
-    private final List<Change> changes = new ArrayList<>();
+    private static final int MIN_PATCHED_BYTES = 4 << 10;
+
+private final List<Change> changes = new ArrayList<>();
+
+/** What the log gets instead of the changes at these positions. */
+private final Map<Integer, Change.PatchRecord> patches = new HashMap<>();
+
+
     private final Map<Integer, Change.Count> counts = new LinkedHashMap<>();
     private final Set<CatalogChange.AddMultikey> multikeys = new HashSet<>();
     private final Effects effects = new Effects();
@@ -89,7 +96,10 @@ public final class ChangeList {
         return bytes;
     }
 
-    /** Throws TransactionTooLarge if a transaction may not modify this many bytes. */
+    /** Returns the size with whole documents if the log gets patches instead, and otherwise 0. */
+long patchedBytes() { return patches.isEmpty() ? 0 : bytes; }
+
+/** Throws TransactionTooLarge if a transaction may not modify this many bytes. */
 public void checkTransaction(long size) { long limit = versioned ? WriteLimits.TRANSACTION_BYTES : WriteLimits.MIN_TRANSACTION_BYTES;
 if (size > limit) { throw ErrorCode.TRANSACTION_TOO_LARGE.because("The transaction modifies more than %d MB. Split it into smaller transactions.", limit >> 20); } }
 
@@ -246,7 +256,9 @@ private void markStep() { if (pendingStep > 0) { changes.add(new Change.EventSte
             List<DocumentKeys> keysAfter,
             boolean owned) {
         int at = putOver(collection, id, before, after, keysBefore, keysAfter, owned);
-        Optional<RawDocument> update =
+        // Tools read the server's own documents from the log.
+if (versioned && !moved && after.size() >= MIN_PATCHED_BYTES && !isMetadata(collection) && collection.capped().isEmpty()) { Change.PatchRecord.of(before, (Change.PutRecord) changes.get(at)).ifPresent(patch -> patches.put(at, patch)); }
+Optional<RawDocument> update =
                 moved || replaces ? Optional.empty() : Optional.of(Difference.between(before, after, operators));
         row(
                 collection,
@@ -527,8 +539,8 @@ private void markStep() { if (pendingStep > 0) { changes.add(new Change.EventSte
     }
 
     /** Returns the encoded proposal. */
-    byte[] encode(long reading) {
-        List<Change> all = build();
+    public byte[] encode(long reading) {
+        List<Change> all = build(); patches.forEach(all::set);
         Optional<ProposalCodec.Draft> begun = draft;
         draft = Optional.empty();
         byte[] encoded = begun.map(each -> each.finish(reading, all.subList(drafted, all.size()))).orElseGet(() -> ProposalCodec.encode(new Proposal(reading, all)));

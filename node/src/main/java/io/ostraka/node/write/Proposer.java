@@ -122,11 +122,11 @@ public final class Proposer {
         operation.proposes();
         changes.effects().moveTo(operation);
         List<byte[]> proposals = new ArrayList<>();
-        CompletableFuture<Fate> fate = null;
+        CompletableFuture<Fate> fate = null; long appliedBytes = changes.patchedBytes();
         PendingProposals.Pending tracked = pending.add(locks.leadership());
         try {
             proposals.add(encode(changes));
-            company.changes().forEach(each -> proposals.add(encode(each)));
+            for (ChangeList each : company.changes()) { proposals.add(encode(each)); appliedBytes += each.patchedBytes(); }
         } catch (CommandException refused) {
             fate = CompletableFuture.completedFuture(new Fate.Refused(refused));
         } catch (OutOfMemoryError e) {
@@ -138,7 +138,7 @@ public final class Proposer {
             throw e;
         }
         if (fate == null) {
-            fate = group.propose(locks.leadership(), proposals);
+            fate = group.propose(locks.leadership(), proposals, appliedBytes);
         }
         CompletableFuture<Fate> released = fate.whenComplete((known, _) -> {
             tracked.ended().complete(true);

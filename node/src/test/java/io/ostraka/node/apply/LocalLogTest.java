@@ -1,5 +1,7 @@
 package io.ostraka.node.apply;
 
+import java.util.stream.Stream;
+import io.ostraka.storage.RecordStore;
 import java.util.EnumSet;
 import io.ostraka.core.format.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -100,6 +102,19 @@ class LocalLogTest {
     }
 
     @Test
+void aSmallUpdateIsJournaledAsADifference() throws IOException {
+machine.apply(List.of(write(500_000)));
+Path image = root.resolve("image");
+engine.checkpoint(image);
+List<LogEntry> updates = Stream.of("a", "b").map(field -> entry(changes -> {
+RawDocument after = new RawBuilder().elements(documents.getFirst()).put(field, 1).build();
+changes.update(COLLECTION, RecordId.of(1), documents.set(0, after), after, List.of(), List.of(), true); })).toList();
+assertThat(updates).allMatch(update -> update.proposal().length < 500);
+machine.apply(updates);
+try (ReadView view = engine.read()) { assertThat(new RecordStore(1).get(view, RecordId.of(1))).isEqualTo(documents.getFirst().toByteArray()); }
+assertRecoversLiveState(image); }
+
+@Test
     void aCleanShutdownLeavesNoJournal() throws IOException {
         machine.apply(List.of(write(10)));
         assertThat(Directories.list(root.resolve("live"), JOURNAL_FILES)).hasSize(2);
@@ -175,6 +190,6 @@ if (rows.key()[0] != 'h') { all.add(ByteBuffer.wrap(rows.value())); }
         writes.accept(changes);
         position = position.next(1);
         long reading = position.index() * 100 + random.nextInt(100);
-        return new LogEntry(position, 1, ProposalCodec.encode(new Proposal(reading, changes.build())));
+        return new LogEntry(position, 1, changes.encode(reading));
     }
 }
