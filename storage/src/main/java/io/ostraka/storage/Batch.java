@@ -18,29 +18,20 @@ import org.rocksdb.WriteBatch;
 /** Writes that become visible and durable together. It keeps the given arrays until it is closed. Not thread-safe. */
 @NullMarked
 public final class Batch implements AutoCloseable {
-    /** The sequence number and count that start RocksDB's batch format, which is also the format of its journal. */
-    private static final int HEADER_BYTES = 12;
+/** The most that RocksDB adds to a write's key and value, or to a batch. */
+private static final int FRAMING_BYTES = 12;
 
     private static final byte[] NOTHING = new byte[0];
 
-    enum Kind {
-        PUT(5),
-        DELETE(4),
-        DELETE_RANGE(14);
-        private final byte tag;
-
-        Kind(int tag) {
-            this.tag = (byte) tag;
-        }
-    }
+enum Kind { PUT, DELETE, DELETE_RANGE }
 
     /** The value of a range deletion is its exclusive end. */
     @SuppressWarnings("ArrayRecordComponent")
     record Write(Kind kind, byte[] key, byte[] value, int offset, int size) {}
 
     private final Map<Family, List<Write>> writes = new EnumMap<>(Family.class);
-    private long bytes = HEADER_BYTES;
-    private int count;
+    private long bytes = FRAMING_BYTES;
+    
 
 /** The last write of each key, for the families that {@link #get} has read. */
 private final Map<Family, Map<StoredKey, Write>> latest = new EnumMap<>(Family.class);
@@ -78,41 +69,18 @@ return write.kind() == Kind.PUT ? Arrays.copyOfRange(write.value(), write.offset
 private void index(Family family, Write write) { Map<StoredKey, Write> byKey = latest.get(family);
 if (byKey != null && write.kind() != Kind.DELETE_RANGE) { byKey.put(new StoredKey(write.key()), write); } }
 
-public boolean isEmpty() { return count == 0; }
+public boolean isEmpty() { return writes.isEmpty(); }
 
 private void add(Family family, Write write) { index(family, write);
         writes.computeIfAbsent(family, _ -> new ArrayList<>()).add(write);
-        bytes += 2 + sliceBytes(write.key().length) + (write.kind() == Kind.DELETE ? 0 : sliceBytes(write.size()));
-        count++;
+        bytes += (long) FRAMING_BYTES + write.key().length + write.size();
     }
 
     List<Write> writes(Family family) {
         return writes.getOrDefault(family, List.of());
     }
 
-    /** Hands all writes to RocksDB in one native call. */
-    WriteBatch encode(ToIntFunction<Family> familyIds) {
-        long size = bytes;
-        for (Family family : writes.keySet()) {
-            size += (varintBytes(familyIds.applyAsInt(family)) - 1L)
-                    * writes(family).size();
-        }
-        byte[] out = new byte[Math.toIntExact(size)];
-        ByteBuffer.wrap(out).order(ByteOrder.LITTLE_ENDIAN).putInt(Long.BYTES, count);
-        sortIndexEntries();
-        int at = HEADER_BYTES;
-        for (Family family : writes.keySet()) {
-            int id = familyIds.applyAsInt(family);
-            for (Write write : writes(family)) {
-                out[at] = write.kind().tag;
-                at = putSlice(out, putVarint(out, at + 1, id), write.key(), 0, write.key().length);
-                if (write.kind() != Kind.DELETE) {
-                    at = putSlice(out, at, write.value(), write.offset(), write.size());
-                }
-            }
-        }
-        return new WriteBatch(out);
-    }
+
 
     /** A memtable inserts neighbors faster. A range deletion makes the order significant. */
     void sortIndexEntries() {
@@ -136,34 +104,15 @@ private void add(Family family, Write write) { index(family, write);
         return all;
     }
 
-    /** Returns the position after the slice. */
-    private static int putSlice(byte[] out, int position, byte[] source, int offset, int size) {
-        int at = putVarint(out, position, size);
-        System.arraycopy(source, offset, out, at, size);
-        return at + size;
-    }
 
-    private static int putVarint(byte[] out, int position, int value) {
-        int at = position;
-        int rest = value;
-        for (; rest >= 0x80; rest >>>= 7) {
-            out[at++] = (byte) (rest | 0x80);
-        }
-        out[at] = (byte) rest;
-        return at + 1;
-    }
 
-    private static long sliceBytes(int size) {
-        return (long) size + varintBytes(size);
-    }
 
-    private static int varintBytes(int value) {
-        return Math.ceilDiv(Integer.SIZE - Integer.numberOfLeadingZeros(value | 1), 7);
-    }
 
-    int count() {
-        return count;
-    }
+
+
+
+
+
 
     public long sizeBytes() {
         return bytes;

@@ -208,9 +208,7 @@ private long write(Batch batch, boolean loggedElsewhere, Runnable awaitDurable) 
         return resources.values();
     }
 
-    ScanHelpers scanHelpers() {
-        return resources.scanHelpers();
-    }
+
 
     IdleWalks idle() {
         return idle;

@@ -108,8 +108,7 @@ Rows rows = stored;
 for (Layer layer : layers) { if (layer.covers(family, from)) { rows = new MergedRows(rows, layer, family, from, to); } }
 return rows; }
 
-/** Like {@link #sequentialRows}, for a collection that is not {@linkplain #isLayered layered}. */
-SnapshotRows sequentialStoredRows(Family family, byte[] from, byte[] to) { return base.walk(family, from, to, true); }
+
 
     void checkOpen() {
         base.check();
@@ -124,9 +123,7 @@ SnapshotRows sequentialStoredRows(Family family, byte[] from, byte[] to) { retur
         return engine.values();
     }
 
-    ScanHelpers scanHelpers() {
-        return engine.scanHelpers();
-    }
+
 
     private synchronized int read(Family family, byte[] key, byte[] buffer) {
         check();

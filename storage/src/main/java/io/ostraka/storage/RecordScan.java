@@ -17,10 +17,9 @@ public final class RecordScan implements AutoCloseable {
 
     private static final int PROBE_INTERVAL = 32;
 
-    /** Helper threads join a scan after this many cache misses, and leave when about one record in five is cached. */
-    private static final int READ_AHEAD_MISSES = 4_096;
 
-    private static final int HIT_WEIGHT = 4;
+
+
 
     private final ReadView view;
     private final RecordStore store;
@@ -31,11 +30,10 @@ public final class RecordScan implements AutoCloseable {
     /** A scan of more than the cache holds would evict its own beginning, and the next scan would find nothing. */
     private long fillBudget;
 
-    private boolean mayReadAhead;
-    private @Nullable ReadAhead readAhead;
 
-    /** Recent cache misses minus weighted hits, up to {@link #READ_AHEAD_MISSES}. */
-    private int missBalance;
+
+
+
 
     private long number;
     private long iteratorAt;
@@ -57,11 +55,7 @@ public final class RecordScan implements AutoCloseable {
         return this;
     }
 
-    /** Lets other threads read uncached documents before they are requested. For a scan that is likely to be long. */
-    public RecordScan withReadAhead() {
-        mayReadAhead = cached;
-        return this;
-    }
+
 
     /** Returns the next document, or null at the end. */
     public byte @Nullable [] next() {
@@ -79,12 +73,7 @@ public final class RecordScan implements AutoCloseable {
             if (!RecordRing.isAbsent(value)) {
                 fillBudget -= value.length + RecordRing.HEADER;
                 misses = Math.max(0, Math.min(misses, LONG_MISS) - PROBE_INTERVAL);
-                if (missBalance > 0) {
-                    missBalance -= HIT_WEIGHT;
-                    if (missBalance <= 0) {
-                        stopReadAhead();
-                    }
-                }
+                
                 return value;
             }
         }
@@ -94,37 +83,12 @@ public final class RecordScan implements AutoCloseable {
             rows = view.sequentialRows(Family.RECORDS, Keys.ofInt(store.ident()), Keys.ofInt(store.ident() + 1));
             iteratorAt = 0;
         }
-        if (mayReadAhead && missBalance < READ_AHEAD_MISSES && ++missBalance == READ_AHEAD_MISSES) {
-            startReadAhead();
-        }
-        if (readAhead != null) {
-            ReadAhead.Stored record = readAhead.next(number);
-            if (record != null) {
-                return accept(record.number(), record.value());
-            }
-            stopReadAhead();
-        }
         return nextStored();
     }
 
-    private void startReadAhead() {
-        if (readAhead == null) {
-            ReadAhead started = new ReadAhead(view, store, view.scanHelpers());
-            if (view.scanHelpers().admit(started)) {
-                readAhead = started;
-            } else {
-                missBalance = 0;
-            }
-        }
-    }
 
-    private void stopReadAhead() {
-        missBalance = 0;
-        if (readAhead != null) {
-            readAhead.close();
-            readAhead = null;
-        }
-    }
+
+
 
     private byte @Nullable [] nextStored() {
         while (iteratorAt <= number) {
@@ -159,7 +123,7 @@ public final class RecordScan implements AutoCloseable {
     @Override
     public void close() {
         ended = true;
-        stopReadAhead();
+        
         rows.close();
     }
 }

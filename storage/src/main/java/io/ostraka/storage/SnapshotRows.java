@@ -171,10 +171,7 @@ private byte @Nullable [] key;
         return  view.values().read(this::copyValue);
     }
 
-    /** Returns the current value, or null if it would need a memory reservation.  */
-    byte @Nullable [] smallValue() {
-        return view.values().readSmall(this::copyValue);
-    }
+
 
     @Override
     public synchronized byte[] shortValue() {

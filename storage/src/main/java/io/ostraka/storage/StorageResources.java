@@ -17,7 +17,6 @@ public final class StorageResources implements AutoCloseable {
     private final StorageLimits limits;
     private final LRUCache cache;
     private final ValueReader values = new ValueReader();
-    private final ScanHelpers scanHelpers;
     private final WriteBufferManager writeBuffers;
     private final BloomFilter filter;
     private final RecordRing[] rings = new RecordRing[RecordCache.RINGS];
@@ -25,7 +24,6 @@ public final class StorageResources implements AutoCloseable {
 
     private StorageResources(StorageLimits limits, int processors) {
         this.limits = limits;
-        scanHelpers = new ScanHelpers(processors, Runtime.getRuntime().maxMemory());
         // Index and filter blocks can take a megabyte each, so small machines get few, large partitions.
         int partitionBits = Math.clamp(Integer.SIZE - Integer.numberOfLeadingZeros(processors), 2, 6);
         cache = new LRUCache(limits.rocksCacheBytes(), partitionBits, false, PROTECTED_SHARE);
@@ -58,9 +56,7 @@ public final class StorageResources implements AutoCloseable {
         return values;
     }
 
-    ScanHelpers scanHelpers() {
-        return scanHelpers;
-    }
+
 
     LRUCache cache() {
         return cache;
@@ -83,7 +79,6 @@ public final class StorageResources implements AutoCloseable {
     /** Only after the last engine that uses them has closed. */
     @Override
     public void close() {
-        scanHelpers.close();
         Arrays.stream(rings).forEach(RecordRing::close);
         filter.close();
         writeBuffers.close();

@@ -38,7 +38,7 @@ record StoreHandles(
         Map<Family, EmptyRanges> emptyRanges,
         IndexCompaction indexCompaction,
         CompactionGuard compactionGuard,
-        DirectEncoder directEncoder) {
+        BatchEncoder encoder) {
     /** Pinned because checkpoints are sent to members that may run an older RocksDB. */
     static final int TABLE_FORMAT = 6;
 
@@ -47,9 +47,7 @@ record StoreHandles(
     /** Writes a batch and returns its last sequence number. Serialized, so that the caches know the first in advance. */
     synchronized long write(WriteOptions how, Batch batch, Runnable awaitDurable) throws RocksDBException {
         boolean written = false;
-        try (WriteBatch encoded = DirectEncoder.suits(batch)
-                ? directEncoder.encode(batch, this::handle)
-                : batch.encode(family -> handle(family).getID())) {
+        try (WriteBatch encoded = encoder.encode(batch, this::handle)) {
             awaitDurable.run();
             long sequence = database.getLatestSequenceNumber() + 1;
             cache.beforeWrite(batch, sequence);
@@ -125,7 +123,7 @@ record StoreHandles(
                     new EnumMap<>(Map.of(Family.RECORDS, new EmptyRanges(), Family.INDEX, new EmptyRanges())),
                     new IndexCompaction(),
                     guard,
-                    new DirectEncoder());
+                    new BatchEncoder());
         } catch (RocksDBException | IOException e) {
             closeAll(options);
             throw new StorageFailure(
@@ -177,7 +175,7 @@ record StoreHandles(
         if (family == Family.RECORDS || family == Family.META) {
             table.setFilterPolicy(resources.filter());
         }
-        try (ColumnFamilyOptions parsed = parsedOptions(family);
+        try (ColumnFamilyOptions parsed = parsedOptions();
                 DBOptions defaults = new DBOptions();
                 Options base = new Options(defaults, parsed);
                 var deletions =
@@ -201,12 +199,12 @@ record StoreHandles(
     }
 
     /** Returns the options that RocksDB's Java API accepts only as text. */
-    private static ColumnFamilyOptions parsedOptions(Family family) {
-        // RocksDB rewrites each bottommost file once no snapshot needs its sequence numbers, to drop old versions. The
-        // oplog and the undo records have none, and each truncation covers the earlier ones.
+    private static ColumnFamilyOptions parsedOptions() {
+        // By default RocksDB rewrites each bottommost file once no snapshot needs its sequence numbers. Snapshots are
+// short, so that frees little, and an incremental backup would copy the file again.
         Properties text = new Properties();
         text.setProperty(
-                "bottommost_file_compaction_delay", Integer.toString(family == Family.OPLOG || family == Family.UNDO ? Integer.MAX_VALUE : 0));
+                "bottommost_file_compaction_delay", Integer.toString(Integer.MAX_VALUE));
         return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(text));
     }
 

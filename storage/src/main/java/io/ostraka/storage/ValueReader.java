@@ -25,15 +25,7 @@ final class ValueReader {
      * @param source fills a buffer as far as it fits and returns the value's full size, or a negative number if absent
      */
     byte @Nullable [] read(ToIntFunction<byte[]> source) {
-        return read(source, true);
-    }
-
-    /** Like {@link #read}, but returns null for a value that would need a memory reservation. */
-    byte @Nullable [] readSmall(ToIntFunction<byte[]> source) {
-        return read(source, false);
-    }
-
-    private byte @Nullable [] read(ToIntFunction<byte[]> source, boolean anySize) {
+        
         int slot = (int) (Thread.currentThread().threadId() % POOLED_BUFFERS) * SLOT_SPACING;
         byte[] buffer = buffers.getAndSet(slot, null);
         if (buffer == null) {
@@ -42,7 +34,7 @@ final class ValueReader {
         int size = source.applyAsInt(buffer);
         byte[] value = size >= 0 && size <= buffer.length ? Arrays.copyOf(buffer, size) : null;
         buffers.setRelease(slot, buffer);
-        if (anySize && size > buffer.length) {
+        if ( size > buffer.length) {
             RequestMemory.current().reserveDocument(size);
             value = new byte[size];
             Check.that(source.applyAsInt(value) == size, "a snapshot keeps its values");

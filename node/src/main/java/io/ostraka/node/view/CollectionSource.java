@@ -134,8 +134,7 @@ public final class CollectionSource implements TailedSource {
         RecordScan scan = new RecordScan(
                         view.store(),
                         new RecordStore(collection.ident()),
-                        last.map(RecordId::number).orElse(0L))
-                .withReadAhead();
+                        last.map(RecordId::number).orElse(0L));
         return new Walk<>() {
             @Override
             public Stored next() {

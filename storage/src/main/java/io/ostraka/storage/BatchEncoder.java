@@ -9,18 +9,13 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
-/**
- * Hands a large batch to RocksDB write by write, through direct buffers. That copies a value twice, where {@link
- * Batch#encode} and RocksDB's JNI layer copy it four times. Not thread-safe.
- */
+/** Hands a batch to RocksDB through direct buffers, which saves copies in the JNI layer. Not thread-safe. */
 @NullMarked
-final class DirectEncoder {
+final class BatchEncoder {
 
-    /** Smaller batches are copied within the processor's cache. */
-    private static final int MIN_BATCH_BYTES = 256 << 10;
 
-    /** For smaller writes, one native call each costs more than the copies. */
-    private static final int MIN_AVERAGE_BYTES = 128;
+
+
 
     private static final int KEY_BYTES = 4 << 10;
     private static final int VALUE_BYTES = 1 << 20;
@@ -29,9 +24,7 @@ final class DirectEncoder {
 
     private @Nullable Buffers buffers;
 
-    static boolean suits(Batch batch) {
-        return batch.sizeBytes() >= Math.max(MIN_BATCH_BYTES, (long) MIN_AVERAGE_BYTES * batch.count());
-    }
+
 
     WriteBatch encode(Batch batch, Function<Family, ColumnFamilyHandle> handles) throws RocksDBException {
         batch.sortIndexEntries();
