@@ -23,9 +23,14 @@ public final class ProposalQueue {
      *
      * @param fate completed by whoever decides them
      */
-    public record Pending(Leadership under, List<byte[]> proposals, long appliedBytes, CompletableFuture<Fate> fate) implements Item {
+    public record Pending(Leadership under, List<byte[]> proposals, long appliedBytes, CompletableFuture<Fate> fate)
+            implements Item {
         /** Their size in the log or when applied, whichever is more. */
-public int bytes() { return Math.clamp(appliedBytes, proposals.stream().mapToInt(proposal -> proposal.length).sum(), Integer.MAX_VALUE);
+        public int bytes() {
+            return Math.clamp(
+                    appliedBytes,
+                    proposals.stream().mapToInt(proposal -> proposal.length).sum(),
+                    Integer.MAX_VALUE);
         }
     }
 
@@ -46,7 +51,9 @@ public int bytes() { return Math.clamp(appliedBytes, proposals.stream().mapToInt
     /** Whether no more may wait. */
     public boolean isFull(Pending next) {
         return queue.size() >= limits.waitingProposals()
-                || (queuedBytes.get() > 0 && queuedBytes.get() + next.bytes() > Math.max(8L * limits.batchBytes(), MemoryBudget.HEAP.capacity() / 2));
+                || (queuedBytes.get() > 0
+                        && queuedBytes.get() + next.bytes()
+                                > Math.max(8L * limits.batchBytes(), MemoryBudget.HEAP.capacity() / 2));
     }
 
     public void add(Pending pending) {

@@ -19,9 +19,11 @@ public interface ReplicaGroup extends AutoCloseable {
     CompletableFuture<Fate> propose(Leadership leadership, List<byte[]> proposals);
 
     /** Proposes entries that expand to {@code appliedBytes} when they are applied, which limits the size of their batch. */
-default CompletableFuture<Fate> propose(Leadership leadership, List<byte[]> proposals, long appliedBytes) { return propose(leadership, proposals); }
+    default CompletableFuture<Fate> propose(Leadership leadership, List<byte[]> proposals, long appliedBytes) {
+        return propose(leadership, proposals);
+    }
 
-/** One alone. */
+    /** One alone. */
     default CompletableFuture<Fate> propose(Leadership leadership, byte[] proposal) {
         return propose(leadership, List.of(proposal));
     }

@@ -16,11 +16,9 @@ import io.ostraka.command.dispatch.Dispatcher;
 import io.ostraka.command.dispatch.SlowOperations;
 import io.ostraka.command.dispatch.SnapshotReads;
 import io.ostraka.command.dispatch.WriteConcernGate;
-import io.ostraka.command.request.ClusterTimeRequests.RetainSnapshotRequest;
 import io.ostraka.command.sampling.QueryAnalyzer;
 import io.ostraka.command.session.SessionTerminator;
 import io.ostraka.command.session.Sessions;
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
 import io.ostraka.core.placement.ShardId;
@@ -43,7 +41,6 @@ import io.ostraka.router.gather.OtherRouters;
 import io.ostraka.router.gather.ReadTimes;
 import io.ostraka.router.gather.RulesOfCluster;
 import io.ostraka.router.gather.ScatterGather;
-import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.gather.StaleRetry;
 import io.ostraka.router.monitor.MonitorCommands;
 import io.ostraka.router.remote.ConfigServers;
@@ -216,13 +213,19 @@ public final class Router implements AutoCloseable {
         server.everySecond(analyzer::flush);
     }
 
-private BsonTimestamp snapshotTime(Operation operation) { ReadTimes times = services.gather().times(); var _ = times.afterClient(operation); return times.next(); }
+    private BsonTimestamp snapshotTime(Operation operation) {
+        ReadTimes times = services.gather().times();
+        var _ = times.afterClient(operation);
+        return times.next();
+    }
 
     private ClusterServices services(Parts parts, RouterTime time) {
         ConfigServers config = new ConfigServers(client, parts.config());
         Shards shards = new Shards(client, config);
         RoutingCache cache = new RoutingCache(config, parts.clock());
-        Threads threads = new Threads(); ReadTimes times = new ReadTimes(time, parts.clock(), shards, threads); time.refreshWith(times::fetchClusterTime);
+        Threads threads = new Threads();
+        ReadTimes times = new ReadTimes(time, parts.clock(), shards, threads);
+        time.refreshWith(times::fetchClusterTime);
         return new ClusterServices(
                 config,
                 shards,

@@ -1,7 +1,7 @@
 package io.ostraka.router;
 
 import io.ostraka.command.admin.ProcessInfo;
-import io.ostraka.command.request.RoutingRequests.RouterPingRequest;
+import io.ostraka.command.request.cluster.RoutingRequests.RouterPingRequest;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;

@@ -10,7 +10,8 @@ import org.bson.BsonTimestamp;
 /** Time as a router knows it: the greatest heard, and the greatest operation time in an answer of a shard. */
 public final class RouterTime implements ClusterTimeSource {
     private final HybridClock clock;
-    private final AtomicLong answered = new AtomicLong(); private volatile Runnable refresher = () -> {};
+    private final AtomicLong answered = new AtomicLong();
+    private volatile Runnable refresher = () -> {};
 
     public RouterTime(Clock clock) {
         this.clock = new HybridClock(clock);
@@ -48,7 +49,12 @@ public final class RouterTime implements ClusterTimeSource {
         clock.heard(operationTime, true);
     }
 
-void refreshWith(Runnable fetch) { refresher = fetch; }
+    void refreshWith(Runnable fetch) {
+        refresher = fetch;
+    }
 
-@Override public void refresh() { refresher.run(); }
+    @Override
+    public void refresh() {
+        refresher.run();
+    }
 }

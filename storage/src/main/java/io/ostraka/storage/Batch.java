@@ -1,29 +1,29 @@
 package io.ostraka.storage;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.HashMap;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.NullMarked;
-import org.rocksdb.WriteBatch;
+import org.jspecify.annotations.Nullable;
 
 /** Writes that become visible and durable together. It keeps the given arrays until it is closed. Not thread-safe. */
 @NullMarked
 public final class Batch implements AutoCloseable {
-/** The most that RocksDB adds to a write's key and value, or to a batch. */
-private static final int FRAMING_BYTES = 12;
+    /** The most that RocksDB adds to a write's key and value, or to a batch. */
+    private static final int FRAMING_BYTES = 12;
 
     private static final byte[] NOTHING = new byte[0];
 
-enum Kind { PUT, DELETE, DELETE_RANGE }
+    enum Kind {
+        PUT,
+        DELETE,
+        DELETE_RANGE
+    }
 
     /** The value of a range deletion is its exclusive end. */
     @SuppressWarnings("ArrayRecordComponent")
@@ -31,11 +31,9 @@ enum Kind { PUT, DELETE, DELETE_RANGE }
 
     private final Map<Family, List<Write>> writes = new EnumMap<>(Family.class);
     private long bytes = FRAMING_BYTES;
-    
 
-/** The last write of each key, for the families that {@link #get} has read. */
-private final Map<Family, Map<StoredKey, Write>> latest = new EnumMap<>(Family.class);
-
+    /** The last write of each key, for the families that {@link #get} has read. */
+    private final Map<Family, Map<StoredKey, Write>> latest = new EnumMap<>(Family.class);
 
     private boolean deletesRanges;
 
@@ -60,18 +58,32 @@ private final Map<Family, Map<StoredKey, Write>> latest = new EnumMap<>(Family.c
     }
 
     /** Returns the value that a key has once the puts and deletes so far are applied to a snapshot. Ignores range deletions. */
-public byte @Nullable [] get(ReadView snapshot, Family family, byte[] key) {
-if (latest.putIfAbsent(family, new HashMap<>()) == null) { writes(family).forEach(write -> index(family, write)); }
-Write write = Objects.requireNonNull(latest.get(family)).get(new StoredKey(key));
-if (write == null) { return snapshot.get(family, key); }
-return write.kind() == Kind.PUT ? Arrays.copyOfRange(write.value(), write.offset(), write.offset() + write.size()) : null; }
+    public byte @Nullable [] get(ReadView snapshot, Family family, byte[] key) {
+        if (latest.putIfAbsent(family, new HashMap<>()) == null) {
+            writes(family).forEach(write -> index(family, write));
+        }
+        Write write = Objects.requireNonNull(latest.get(family)).get(new StoredKey(key));
+        if (write == null) {
+            return snapshot.get(family, key);
+        }
+        return write.kind() == Kind.PUT
+                ? Arrays.copyOfRange(write.value(), write.offset(), write.offset() + write.size())
+                : null;
+    }
 
-private void index(Family family, Write write) { Map<StoredKey, Write> byKey = latest.get(family);
-if (byKey != null && write.kind() != Kind.DELETE_RANGE) { byKey.put(new StoredKey(write.key()), write); } }
+    private void index(Family family, Write write) {
+        Map<StoredKey, Write> byKey = latest.get(family);
+        if (byKey != null && write.kind() != Kind.DELETE_RANGE) {
+            byKey.put(new StoredKey(write.key()), write);
+        }
+    }
 
-public boolean isEmpty() { return writes.isEmpty(); }
+    public boolean isEmpty() {
+        return writes.isEmpty();
+    }
 
-private void add(Family family, Write write) { index(family, write);
+    private void add(Family family, Write write) {
+        index(family, write);
         writes.computeIfAbsent(family, _ -> new ArrayList<>()).add(write);
         bytes += (long) FRAMING_BYTES + write.key().length + write.size();
     }
@@ -79,8 +91,6 @@ private void add(Family family, Write write) { index(family, write);
     List<Write> writes(Family family) {
         return writes.getOrDefault(family, List.of());
     }
-
-
 
     /** A memtable inserts neighbors faster. A range deletion makes the order significant. */
     void sortIndexEntries() {
@@ -104,22 +114,13 @@ private void add(Family family, Write write) { index(family, write);
         return all;
     }
 
-
-
-
-
-
-
-
-
-
-
     public long sizeBytes() {
         return bytes;
     }
 
     @Override
     public void close() {
-        writes.clear(); latest.clear();
+        writes.clear();
+        latest.clear();
     }
 }

@@ -13,18 +13,12 @@ import org.rocksdb.WriteBatch;
 @NullMarked
 final class BatchEncoder {
 
-
-
-
-
     private static final int KEY_BYTES = 4 << 10;
     private static final int VALUE_BYTES = 1 << 20;
 
     private record Buffers(ByteBuffer key, ByteBuffer value) {}
 
     private @Nullable Buffers buffers;
-
-
 
     WriteBatch encode(Batch batch, Function<Family, ColumnFamilyHandle> handles) throws RocksDBException {
         batch.sortIndexEntries();

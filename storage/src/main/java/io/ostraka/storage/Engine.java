@@ -5,6 +5,8 @@ import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHAN
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.storage.files.FolderCopy;
+import io.ostraka.storage.files.StoreIntegrity;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,8 +44,6 @@ public final class Engine implements AutoCloseable {
     /** Each pass adds a level 0 file, and leaves what was written meanwhile. */
     private static final int BACKLOG_PASSES = 3;
 
-
-
     private final Path folder;
     private final StorageResources resources;
     private final WriteOptions synced = new WriteOptions().setSync(true);
@@ -66,7 +66,6 @@ public final class Engine implements AutoCloseable {
         this.resources = resources;
         this.opened = opened;
         idle = new IdleWalks(resources.limits().memtableBytes(), this::closeIdle);
-        
     }
 
     /** Opens the database in a folder, made if it is not there. The folder is the caller's alone. */
@@ -91,15 +90,11 @@ public final class Engine implements AutoCloseable {
         return opened.handles().get(family);
     }
 
-
-
-
-
-    Path folder() {
+    public Path folder() {
         return folder;
     }
 
-    StorageLimits limits() {
+    public StorageLimits limits() {
         return resources.limits();
     }
 
@@ -151,14 +146,15 @@ public final class Engine implements AutoCloseable {
     }
 
     /** Writes a batch that is already durable elsewhere, or need not be. */
-public long writeUnlogged(Batch batch) { return write(batch, true, () -> {}); }
+    public long writeUnlogged(Batch batch) {
+        return write(batch, true, () -> {});
+    }
 
-private long write(Batch batch, boolean loggedElsewhere, Runnable awaitDurable) {
+    private long write(Batch batch, boolean loggedElsewhere, Runnable awaitDurable) {
         use.readLock().lock();
         try {
             check();
-            long sequence = opened.write(
-                    loggedElsewhere ? unlogged : synced, batch, awaitDurable);
+            long sequence = opened.write(loggedElsewhere ? unlogged : synced, batch, awaitDurable);
             watches.forEach(watch -> watch.wrote(batch));
             idle.wrote(batch.sizeBytes());
             files.wrote(batch.sizeBytes());
@@ -178,7 +174,7 @@ private long write(Batch batch, boolean loggedElsewhere, Runnable awaitDurable) 
 
     /** The database as it is now. The caller closes it. */
     public ReadView read() {
-        
+
         use.readLock().lock();
         try {
             check();
@@ -207,8 +203,6 @@ private long write(Batch batch, boolean loggedElsewhere, Runnable awaitDurable) 
     ValueReader values() {
         return resources.values();
     }
-
-
 
     IdleWalks idle() {
         return idle;
@@ -272,7 +266,7 @@ private long write(Batch batch, boolean loggedElsewhere, Runnable awaitDurable) 
         flush(true);
     }
 
-    void startFlush() {
+    public void startFlush() {
         flush(false);
     }
 
@@ -394,7 +388,7 @@ private long write(Batch batch, boolean loggedElsewhere, Runnable awaitDurable) 
         return Optional.ofNullable(failure);
     }
 
-    StorageFailure fail(String operation, Exception cause) {
+    public StorageFailure fail(String operation, Exception cause) {
         failure = new StorageFailure(operation, cause);
         StoreIntegrity.recordFailure(folder);
         return failure;

@@ -8,8 +8,8 @@ public enum Family {
     RECORDS("records"),
     INDEX("index"),
     OPLOG("oplog"),
-/** Uses RocksDB's default family, so that earlier releases can open the store and its checkpoints. */
-UNDO("default");
+    /** Uses RocksDB's default family, so that earlier releases can open the store and its checkpoints. */
+    UNDO("default");
 
     private final String label;
 
@@ -21,6 +21,8 @@ UNDO("default");
         return label.getBytes(StandardCharsets.UTF_8);
     }
 
-/** Identifies this family in undo records. */
-public byte tag() { return (byte) label.charAt(0); }
+    /** Identifies this family in undo records. */
+    public byte tag() {
+        return (byte) label.charAt(0);
+    }
 }

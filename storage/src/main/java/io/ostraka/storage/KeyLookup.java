@@ -1,5 +1,6 @@
 package io.ostraka.storage;
 
+
 import io.ostraka.core.key.RecordId;
 import java.util.Arrays;
 
@@ -20,7 +21,8 @@ public final class KeyLookup implements AutoCloseable {
     /** Moves to the first record of a KeyString; false if it has none. */
     public boolean first(byte[] keyString) {
         wanted = keyString;
-        byte[] prefix = store.from(keyString); return isEqual(rows.seekRange(prefix, Keys.after(prefix), false));
+        byte[] prefix = store.from(keyString);
+        return isEqual(rows.seekRange(prefix, Keys.after(prefix), false));
     }
 
     /** Moves to the next record of the same one. */

@@ -47,6 +47,9 @@ public final class Keys {
         throw new IllegalArgumentException("a prefix of 0xFF bytes alone has no end");
     }
 
-/** Whether a scan in the given direction reaches one key before another. */
-public static boolean precedes(byte[] one, byte[] other, boolean backwards) { int order = Arrays.compareUnsigned(one, other); return backwards ? order > 0 : order < 0; }
+    /** Whether a scan in the given direction reaches one key before another. */
+    public static boolean precedes(byte[] one, byte[] other, boolean backwards) {
+        int order = Arrays.compareUnsigned(one, other);
+        return backwards ? order > 0 : order < 0;
+    }
 }

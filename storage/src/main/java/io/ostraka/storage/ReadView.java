@@ -1,9 +1,8 @@
 package io.ostraka.storage;
 
-import java.util.List;
-import java.util.ArrayList;
-import io.ostraka.core.check.Check;
 import io.ostraka.core.error.CommandException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,9 +24,9 @@ public final class ReadView implements AutoCloseable {
     private final RocksDB database;
     private final Snapshot snapshot;
     private final ReadOptions options;
-    
-/** From the lowest to the highest. */
-private final List<Layer> layers;
+
+    /** From the lowest to the highest. */
+    private final List<Layer> layers;
     /** That whose snapshot this looks at: mostly this one. */
     private final ReadView base;
 
@@ -38,7 +37,11 @@ private final List<Layer> layers;
     private final StoreHandles handles;
     private volatile boolean closed;
 
-    ReadView(Engine engine, StoreHandles handles) { this.engine = engine; this.handles = handles; this.database = handles.database(); layers = List.of();
+    ReadView(Engine engine, StoreHandles handles) {
+        this.engine = engine;
+        this.handles = handles;
+        this.database = handles.database();
+        layers = List.of();
         base = this;
         snapshot = database.getSnapshot();
         sequence = snapshot.getSequenceNumber();
@@ -56,16 +59,26 @@ private final List<Layer> layers;
         options = base.options;
     }
 
-/** Adds a layer. The result lives as long as this view, and closing it does nothing. */
-public ReadView under(Layer top) { List<Layer> all = new ArrayList<>(layers); all.add(top); return new ReadView(base, all); }
+    /** Adds a layer. The result lives as long as this view, and closing it does nothing. */
+    public ReadView under(Layer top) {
+        List<Layer> all = new ArrayList<>(layers);
+        all.add(top);
+        return new ReadView(base, all);
+    }
 
     /** The value of a key, or null. */
     public byte[] get(Family family, byte[] key) {
-        return get(family, key, layers.size()); }
+        return get(family, key, layers.size());
+    }
 
-private byte[] get(Family family, byte[] key, int depth) {
-if (depth > 0) { base.check(); Layer layer = layers.get(depth - 1);
-return layer.covers(family, key) ? layer.get(family, key, () -> get(family, key, depth - 1)) : get(family, key, depth - 1); }
+    private byte[] get(Family family, byte[] key, int depth) {
+        if (depth > 0) {
+            base.check();
+            Layer layer = layers.get(depth - 1);
+            return layer.covers(family, key)
+                    ? layer.get(family, key, () -> get(family, key, depth - 1))
+                    : get(family, key, depth - 1);
+        }
         if (!RecordCache.covers(family, key)) {
             return stored(family, key);
         }
@@ -100,15 +113,20 @@ return layer.covers(family, key) ? layer.get(family, key, () -> get(family, key,
         }
     }
 
-/** Whether a collection may differ from the stored one, so that caches do not apply. */
-public boolean isLayered(int ident) { return !layers.isEmpty() && layers.stream().anyMatch(layer -> layer.covers(Family.RECORDS, Keys.ofInt(ident))); }
+    /** Whether a collection may differ from the stored one, so that caches do not apply. */
+    public boolean isLayered(int ident) {
+        return !layers.isEmpty() && layers.stream().anyMatch(layer -> layer.covers(Family.RECORDS, Keys.ofInt(ident)));
+    }
 
-private Rows layered(Rows stored, Family family, byte[] from, byte[] to) {
-Rows rows = stored;
-for (Layer layer : layers) { if (layer.covers(family, from)) { rows = new MergedRows(rows, layer, family, from, to); } }
-return rows; }
-
-
+    private Rows layered(Rows stored, Family family, byte[] from, byte[] to) {
+        Rows rows = stored;
+        for (Layer layer : layers) {
+            if (layer.covers(family, from)) {
+                rows = new MergedRows(rows, layer, family, from, to);
+            }
+        }
+        return rows;
+    }
 
     void checkOpen() {
         base.check();
@@ -122,8 +140,6 @@ return rows; }
     ValueReader values() {
         return engine.values();
     }
-
-
 
     private synchronized int read(Family family, byte[] key, byte[] buffer) {
         check();
@@ -147,7 +163,7 @@ return rows; }
     private synchronized SnapshotRows walk(Family family, byte[] from, byte[] to, boolean sequential) {
         check();
         Supplier<Walk> opener = () -> Walk.below(database, engine.handle(family), to, snapshot, sequential);
-        SnapshotRows rows = new SnapshotRows(this, family, from, to,  opener);
+        SnapshotRows rows = new SnapshotRows(this, family, from, to, opener);
         open.put(rows, ONCE);
         return rows;
     }
@@ -156,18 +172,15 @@ return rows; }
      * The rows whose keys begin with a number, to {@link Rows#seekRange} some of them: what others have looked with is used again.
      */
     Rows near(Family family, int number) {
-        return layered(base.again(new IdleWalks.Place(family, number)), family, Keys.ofInt(number), Keys.ofInt(number + 1));
+        return layered(
+                base.again(new IdleWalks.Place(family, number)), family, Keys.ofInt(number), Keys.ofInt(number + 1));
     }
 
     private synchronized SnapshotRows again(IdleWalks.Place place) {
         check();
         SnapshotRows rows = new SnapshotRows(
-                this,
-                place.family(),
-                Keys.ofInt(place.number()),
-                Keys.ofInt(place.number() + 1),
-                
-                () -> pooled(place));
+                this, place.family(), Keys.ofInt(place.number()), Keys.ofInt(place.number() + 1), () -> pooled(place));
+
         open.put(rows, Optional.of(place));
         return rows;
     }

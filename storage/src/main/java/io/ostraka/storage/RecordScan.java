@@ -17,10 +17,6 @@ public final class RecordScan implements AutoCloseable {
 
     private static final int PROBE_INTERVAL = 32;
 
-
-
-
-
     private final ReadView view;
     private final RecordStore store;
     private Rows rows;
@@ -29,11 +25,6 @@ public final class RecordScan implements AutoCloseable {
     private final boolean cached;
     /** A scan of more than the cache holds would evict its own beginning, and the next scan would find nothing. */
     private long fillBudget;
-
-
-
-
-
 
     private long number;
     private long iteratorAt;
@@ -55,8 +46,6 @@ public final class RecordScan implements AutoCloseable {
         return this;
     }
 
-
-
     /** Returns the next document, or null at the end. */
     public byte @Nullable [] next() {
         if (ended) {
@@ -73,7 +62,7 @@ public final class RecordScan implements AutoCloseable {
             if (!RecordRing.isAbsent(value)) {
                 fillBudget -= value.length + RecordRing.HEADER;
                 misses = Math.max(0, Math.min(misses, LONG_MISS) - PROBE_INTERVAL);
-                
+
                 return value;
             }
         }
@@ -85,10 +74,6 @@ public final class RecordScan implements AutoCloseable {
         }
         return nextStored();
     }
-
-
-
-
 
     private byte @Nullable [] nextStored() {
         while (iteratorAt <= number) {
@@ -123,7 +108,7 @@ public final class RecordScan implements AutoCloseable {
     @Override
     public void close() {
         ended = true;
-        
+
         rows.close();
     }
 }

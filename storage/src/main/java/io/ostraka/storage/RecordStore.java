@@ -1,5 +1,6 @@
 package io.ostraka.storage;
 
+
 import io.ostraka.core.key.RecordId;
 import java.util.Optional;
 

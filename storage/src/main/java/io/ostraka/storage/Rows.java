@@ -1,12 +1,6 @@
 package io.ostraka.storage;
 
 import org.jspecify.annotations.NullMarked;
-import io.ostraka.core.check.Check;
-import io.ostraka.core.time.Clock;
-import java.util.Arrays;
-import java.util.function.Supplier;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 
 /**
  * A cursor over a range of keys. Each move returns whether it reached a row. Not thread-safe, except that another thread
@@ -14,42 +8,43 @@ import org.rocksdb.RocksIterator;
  */
 @NullMarked
 public interface Rows extends AutoCloseable {
-boolean first();
+    boolean first();
 
-boolean last();
+    boolean last();
 
-/** Moves to the first row at or after a key. */
-boolean seek(byte[] key);
+    /** Moves to the first row at or after a key. */
+    boolean seek(byte[] key);
 
-/** Moves to the last row at or before a key. */
-boolean seekBack(byte[] key);
+    /** Moves to the last row at or before a key. */
+    boolean seekBack(byte[] key);
 
-/**
- * Moves to one end of a subrange, whose bounds are not keys themselves. Only for {@link IndexStore#ranges}. The caller
- * must detect the other end.
- */
-boolean seekRange(byte[] low, byte[] high, boolean backwards);
+    /**
+     * Moves to one end of a subrange, whose bounds are not keys themselves. Only for {@link IndexStore#ranges}. The caller
+     * must detect the other end.
+     */
+    boolean seekRange(byte[] low, byte[] high, boolean backwards);
 
-boolean next();
+    boolean next();
 
-boolean previous();
+    boolean previous();
 
-/** Whether forward steps stop at the end of a subrange, so that the caller need not compare keys. */
-boolean endsExactly();
+    /** Whether forward steps stop at the end of a subrange, so that the caller need not compare keys. */
+    boolean endsExactly();
 
-/** Takes up to {@code count} forward steps and returns how many reached a row. Requires {@link #endsExactly}. */
-long skip(long count);
+    /** Takes up to {@code count} forward steps and returns how many reached a row. Requires {@link #endsExactly}. */
+    long skip(long count);
 
-/** Returns the current key, which the caller must not modify. */
-byte[] key();
+    /** Returns the current key, which the caller must not modify. */
+    byte[] key();
 
-byte[] value();
+    byte[] value();
 
-/** Like {@link #value}, but faster for values that are mostly empty, as those of indexes are. */
-byte[] shortValue();
+    /** Like {@link #value}, but faster for values that are mostly empty, as those of indexes are. */
+    byte[] shortValue();
 
-/** Whether many of these rows were deleted recently, so that reading beyond a range may be slow. */
-boolean hasTombstones();
+    /** Whether many of these rows were deleted recently, so that reading beyond a range may be slow. */
+    boolean hasTombstones();
 
-@Override
-void close(); }
+    @Override
+    void close();
+}

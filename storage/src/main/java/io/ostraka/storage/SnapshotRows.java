@@ -1,11 +1,11 @@
 package io.ostraka.storage;
 
-import org.jspecify.annotations.Nullable;
-import org.jspecify.annotations.NullMarked;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.time.Clock;
 import java.util.Arrays;
 import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -21,15 +21,15 @@ final class SnapshotRows implements Rows {
     private Walk walk;
     private RocksIterator iterator;
 
-private final Supplier<Walk> reopen;
+    private final Supplier<Walk> reopen;
 
     private boolean released;
     private boolean recentlyUsed = true;
 
     private final byte[] from;
 
-/** Caches the current key, which RocksDB would copy on each call. */
-private byte @Nullable [] key;
+    /** Caches the current key, which RocksDB would copy on each call. */
+    private byte @Nullable [] key;
 
     private boolean closed;
 
@@ -40,7 +40,7 @@ private byte @Nullable [] key;
     private byte[] to;
     private boolean narrowed;
 
-    SnapshotRows(ReadView view, Family family, byte[] from, byte[] to,  Supplier<Walk> opener) {
+    SnapshotRows(ReadView view, Family family, byte[] from, byte[] to, Supplier<Walk> opener) {
         this.view = view;
         this.family = family;
         this.from = from;
@@ -99,17 +99,15 @@ private byte @Nullable [] key;
     public synchronized boolean seek(byte[] at) {
         check();
         byte[] wanted = Arrays.compareUnsigned(at, from) < 0 ? from : at;
-        
+
         position(wanted, false);
         return isOn(true);
     }
 
-
-
     @Override
     public synchronized boolean last() {
         check();
-        
+
         position(to, true);
         return isOn(false);
     }
@@ -117,7 +115,7 @@ private byte @Nullable [] key;
     @Override
     public synchronized boolean seekBack(byte[] wanted) {
         check();
-        
+
         position(wanted, true);
         return isOn(false);
     }
@@ -125,14 +123,14 @@ private byte @Nullable [] key;
     @Override
     public synchronized boolean next() {
         check();
-        
+
         iterator.next();
         return isOn(true);
     }
 
     @Override
     public boolean endsExactly() {
-        return  to.length <= Walk.BOUND_BYTES;
+        return to.length <= Walk.BOUND_BYTES;
     }
 
     @Override
@@ -150,7 +148,7 @@ private byte @Nullable [] key;
     @Override
     public synchronized boolean previous() {
         check();
-        
+
         iterator.prev();
         return isOn(false);
     }
@@ -158,7 +156,7 @@ private byte @Nullable [] key;
     @Override
     public synchronized byte[] key() {
         check();
-        
+
         if (key == null) {
             int size = iterator.key(keyBuffer);
             key = size <= keyBuffer.length ? Arrays.copyOf(keyBuffer, size) : iterator.key();
@@ -168,15 +166,13 @@ private byte @Nullable [] key;
 
     @Override
     public byte[] value() {
-        return  view.values().read(this::copyValue);
+        return view.values().read(this::copyValue);
     }
-
-
 
     @Override
     public synchronized byte[] shortValue() {
         check();
-        return  iterator.value(keyBuffer) == 0 ? EMPTY : value();
+        return iterator.value(keyBuffer) == 0 ? EMPTY : value();
     }
 
     private synchronized int copyValue(byte[] buffer) {
@@ -230,7 +226,7 @@ private byte @Nullable [] key;
      * use reopens it at the same key of the same snapshot.
      */
     synchronized boolean releaseIfIdle() {
-        boolean idle = !recentlyUsed && !released && !closed ;
+        boolean idle = !recentlyUsed && !released && !closed;
         recentlyUsed = false;
         if (idle) {
             key = iterator.isValid() ? iterator.key() : null;

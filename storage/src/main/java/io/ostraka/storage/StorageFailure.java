@@ -7,7 +7,7 @@ package io.ostraka.storage;
 public final class StorageFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    StorageFailure(String what, Throwable cause) {
+    public StorageFailure(String what, Throwable cause) {
         super(what + ": " + cause.getMessage(), cause);
     }
 }

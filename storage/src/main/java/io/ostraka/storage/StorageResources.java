@@ -1,5 +1,6 @@
 package io.ostraka.storage;
 
+import io.ostraka.storage.files.NativeLibrary;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.rocksdb.BloomFilter;
@@ -36,13 +37,7 @@ public final class StorageResources implements AutoCloseable {
     }
 
     public static StorageResources open(StorageLimits limits) {
-        return open(limits, Runtime.getRuntime().availableProcessors());
-    }
-
-    static StorageResources open(StorageLimits limits, int processors) {
-        NativeLibrary.load();
-        return new StorageResources(limits, processors);
-    }
+        NativeLibrary.load(); return new StorageResources(limits, Runtime.getRuntime().availableProcessors()); }
 
     public StorageLimits limits() {
         return limits;
@@ -55,8 +50,6 @@ public final class StorageResources implements AutoCloseable {
     ValueReader values() {
         return values;
     }
-
-
 
     LRUCache cache() {
         return cache;

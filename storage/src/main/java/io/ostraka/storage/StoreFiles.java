@@ -2,6 +2,8 @@ package io.ostraka.storage;
 
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.storage.files.StoreIntegrity;
+import io.ostraka.storage.files.TableFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

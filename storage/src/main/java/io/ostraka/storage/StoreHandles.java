@@ -1,6 +1,7 @@
 package io.ostraka.storage;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.ostraka.storage.files.StoreIntegrity;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -90,7 +91,7 @@ record StoreHandles(
         DBOptions databaseOptions = databaseOptions(resources, limits);
         options.add(databaseOptions);
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
-        
+
         for (Family family : Family.values()) {
             families.add(new ColumnFamilyDescriptor(family.label(), familyOptions(family, resources, options)));
         }
@@ -201,10 +202,9 @@ record StoreHandles(
     /** Returns the options that RocksDB's Java API accepts only as text. */
     private static ColumnFamilyOptions parsedOptions() {
         // By default RocksDB rewrites each bottommost file once no snapshot needs its sequence numbers. Snapshots are
-// short, so that frees little, and an incremental backup would copy the file again.
+        // short, so that frees little, and an incremental backup would copy the file again.
         Properties text = new Properties();
-        text.setProperty(
-                "bottommost_file_compaction_delay", Integer.toString(Integer.MAX_VALUE));
+        text.setProperty("bottommost_file_compaction_delay", Integer.toString(Integer.MAX_VALUE));
         return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(text));
     }
 

@@ -25,7 +25,7 @@ final class ValueReader {
      * @param source fills a buffer as far as it fits and returns the value's full size, or a negative number if absent
      */
     byte @Nullable [] read(ToIntFunction<byte[]> source) {
-        
+
         int slot = (int) (Thread.currentThread().threadId() % POOLED_BUFFERS) * SLOT_SPACING;
         byte[] buffer = buffers.getAndSet(slot, null);
         if (buffer == null) {
@@ -34,7 +34,7 @@ final class ValueReader {
         int size = source.applyAsInt(buffer);
         byte[] value = size >= 0 && size <= buffer.length ? Arrays.copyOf(buffer, size) : null;
         buffers.setRelease(slot, buffer);
-        if ( size > buffer.length) {
+        if (size > buffer.length) {
             RequestMemory.current().reserveDocument(size);
             value = new byte[size];
             Check.that(source.applyAsInt(value) == size, "a snapshot keeps its values");

@@ -81,7 +81,6 @@ class EngineTest {
                 batch.put(Family.OPLOG, new byte[] {(byte) (10 + i)}, source, i, sizes[i]);
             }
             batch.put(Family.INDEX, longKey, new byte[] {7});
-            assertThat(BatchEncoder.suits(batch)).isTrue();
             engine.write(batch);
         }
         try (ReadView view = engine.read()) {

@@ -7,7 +7,7 @@ import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.AsCluster;
 import io.ostraka.acceptance.support.Awaiting;
-import io.ostraka.command.request.CatalogRequests.LeaseTemporaryRequest;
+import io.ostraka.command.request.cluster.CatalogRequests.LeaseTemporaryRequest;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.output.OutCollection;
 import java.nio.file.Path;

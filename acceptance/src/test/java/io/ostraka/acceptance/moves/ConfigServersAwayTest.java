@@ -59,8 +59,11 @@ class ConfigServersAwayTest {
                 MongoCollection<Document> known = client.getDatabase("known").getCollection("plain");
                 known.insertOne(new Document("_id", 1));
                 cluster.stopConfigServers(2);
-                try (MongoClient last = ClusterByHand.direct(cluster.members("config").getLast())) { Awaiting.await(() -> !new Admin(last).run("{hello: 1}").getBoolean("isWritablePrimary")); }
-// Drivers leave who answers 10107, and this router still serves what it knows.
+                try (MongoClient last =
+                        ClusterByHand.direct(cluster.members("config").getLast())) {
+                    Awaiting.await(() -> !new Admin(last).run("{hello: 1}").getBoolean("isWritablePrimary"));
+                }
+                // Drivers leave who answers 10107, and this router still serves what it knows.
                 assertThat(admin.refusal("{balancerStatus: 1}")).isEqualTo(6);
                 assertThat(known.countDocuments()).isEqualTo(1);
             }

@@ -27,7 +27,7 @@ final class CrashInjector implements AutoCloseable {
             "java.nio.file.Files", Set.of("move", "delete", "deleteIfExists", "createLink"),
             "io.ostraka.core.file.Durable", Set.of("sync"),
             "io.ostraka.storage.Engine", Set.of("write", "flush", "checkpoint"),
-            "io.ostraka.storage.JournalSegment", Set.of("finishRecord"));
+            "io.ostraka.storage.journal.JournalSegment", Set.of("finishRecord"));
 
     /** A repeated step is interrupted before it starts and after its first iteration. */
     private static final int OCCURRENCES = 2;

@@ -321,8 +321,7 @@ class TransactionsTest {
                     })
                     .isInstanceOf(RuntimeException.class);
         });
-        assertThat(node.member().engine().openViews())
-                .isZero();
+        assertThat(node.member().engine().openViews()).isZero();
     }
 
     @Test

@@ -1,18 +1,18 @@
 package io.ostraka.acceptance.simulation;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.ostraka.acceptance.histories.StreamPrefix;
 import static io.ostraka.acceptance.support.Templates.format;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.acceptance.histories.Attempt;
 import io.ostraka.acceptance.histories.ListHistory;
 import io.ostraka.acceptance.histories.ListHistory.Op;
+import io.ostraka.acceptance.histories.StreamPrefix;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -65,7 +65,8 @@ final class TransactionScenario {
                 this::transact,
                 this::readCausally,
                 this::updateKeys,
-                this::insertBatches, this::payOrder,
+                this::insertBatches,
+                this::payOrder,
                 this::migrate,
                 this::injectFaults));
         world.failures().stop();
@@ -76,7 +77,8 @@ final class TransactionScenario {
                 .as("prepared transactions 10 s after recovery")
                 .isZero();
         world.settle();
-        check(client); new StreamPrefix(command -> client.untilKnown(World.DATABASE, command), name).check(accountsCreated, 4);
+        check(client);
+        new StreamPrefix(command -> client.untilKnown(World.DATABASE, command), name).check(accountsCreated, 4);
         return commits;
     }
 
@@ -170,21 +172,46 @@ final class TransactionScenario {
     }
 
     /** Once one line of an order is visible, ordinary writes by predicate must find the others. */
-private void payOrder() {
-Client buyer = world.client();
-Client payer = world.client();
-AtomicBoolean ended = new AtomicBoolean();
-World.together(List.of(() -> {
-var _ = buyer.begin(payer).run(transaction -> IntStream.of(0, 4, 8).forEach(key -> transaction.statement(format("{insert: '%s', documents: [{_id: %d, k: %d, order: 1}]}", name, 1_000 + key, key))));
-ended.set(true); }, () -> {
-for (boolean last = false; !last; world.pause(random)) {
-last = ended.get();
-if (!payer.all(World.DATABASE, BsonDocument.parse(format("{find: '%s', filter: {k: 0, order: 1}}", name))).isEmpty()) {
-write(payer, 1, format("{update: '%s', updates: [{q: {k: 8, order: 1}, u: {$set: {paid: 1}}, upsert: true}]}", name));
-IntStream.of(4, 8, 0).forEach(key -> write(payer, 1, format("{delete: '%s', deletes: [{q: {k: %d, order: 1}, limit: 1}]}", name, key)));
-return; } } })); }
+    private void payOrder() {
+        Client buyer = world.client();
+        Client payer = world.client();
+        AtomicBoolean ended = new AtomicBoolean();
+        World.together(List.of(
+                () -> {
+                    var _ = buyer.begin(payer)
+                            .run(transaction -> IntStream.of(0, 4, 8)
+                                    .forEach(key -> transaction.statement(format(
+                                            "{insert: '%s', documents: [{_id: %d, k: %d, order: 1}]}",
+                                            name, 1_000 + key, key))));
+                    ended.set(true);
+                },
+                () -> {
+                    for (boolean last = false; !last; world.pause(random)) {
+                        last = ended.get();
+                        if (!payer.all(
+                                        World.DATABASE,
+                                        BsonDocument.parse(format("{find: '%s', filter: {k: 0, order: 1}}", name)))
+                                .isEmpty()) {
+                            write(
+                                    payer,
+                                    1,
+                                    format(
+                                            "{update: '%s', updates: [{q: {k: 8, order: 1}, u: {$set: {paid: 1}}, upsert: true}]}",
+                                            name));
+                            IntStream.of(4, 8, 0)
+                                    .forEach(key -> write(
+                                            payer,
+                                            1,
+                                            format(
+                                                    "{delete: '%s', deletes: [{q: {k: %d, order: 1}, limit: 1}]}",
+                                                    name, key)));
+                            return;
+                        }
+                    }
+                }));
+    }
 
-private void readCausally() {
+    private void readCausally() {
         Client client = world.client();
         for (int round = 0; round < ROUNDS; round++) {
             world.pause(random);

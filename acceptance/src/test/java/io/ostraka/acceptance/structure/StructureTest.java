@@ -85,7 +85,11 @@ class StructureTest {
                 .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(classes)));
         ArchRule writers = noClasses()
                 .that()
-                .resideOutsideOfPackages("io.ostraka.storage..", "io.ostraka.node.apply..", "io.ostraka.node.legacy..", "io.ostraka.node.local..")
+                .resideOutsideOfPackages(
+                        "io.ostraka.storage..",
+                        "io.ostraka.node.apply..",
+                        "io.ostraka.node.legacy..",
+                        "io.ostraka.node.local..")
                 .should()
                 .dependOnClassesThat()
                 .haveFullyQualifiedName("io.ostraka.storage.Batch")

@@ -70,9 +70,12 @@ public final class InProcess {
         return settings(port, network, StartParameters.DEFAULT);
     }
 
-    public static ProcessSettings settings(int port, Optional<Network> network, StartParameters parameters) { return settings(port, network, parameters, Clock.SYSTEM); }
+    public static ProcessSettings settings(int port, Optional<Network> network, StartParameters parameters) {
+        return settings(port, network, parameters, Clock.SYSTEM);
+    }
 
-public static ProcessSettings settings(int port, Optional<Network> network, StartParameters parameters, Clock clock) {
+    public static ProcessSettings settings(
+            int port, Optional<Network> network, StartParameters parameters, Clock clock) {
         return new ProcessSettings(
                 List.of("127.0.0.1"),
                 port,

@@ -1,146 +1,232 @@
 package io.ostraka.acceptance.transactions;
 
-import com.mongodb.MongoException;
-import org.bson.BsonTimestamp;
-import com.mongodb.ClientSessionOptions;
-import org.junit.jupiter.api.Timeout;
-import java.util.concurrent.CompletableFuture;
-import org.bson.BsonDocument;
-import com.mongodb.client.MongoCollection;
-import io.ostraka.acceptance.support.TestSize;
-import java.util.stream.IntStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.ostraka.acceptance.histories.StreamPrefix;
-import java.time.Duration;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import io.ostraka.acceptance.support.Awaiting;
-import org.junit.jupiter.api.AfterEach;
-import java.util.Random;
-import com.mongodb.client.ClientSession;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.bson.Document;
-import io.ostraka.acceptance.support.Admin;
-import org.junit.jupiter.api.BeforeEach;
-import com.mongodb.client.MongoClient;
-import org.junit.jupiter.api.Test;
-import java.util.List;
-import static org.assertj.core.api.Assertions.assertThat;
 import static com.mongodb.client.model.Filters.eq;
 import static com.mongodb.client.model.Updates.inc;
 import static com.mongodb.client.model.Updates.set;
 import static io.ostraka.acceptance.transactions.ThreeShards.document;
 import static io.ostraka.acceptance.transactions.ThreeShards.failsWith;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.ClientSessionOptions;
+import com.mongodb.MongoException;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import io.ostraka.acceptance.histories.StreamPrefix;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.TestSize;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The guarantees of docs/consistency.md. */
 @Timeout(120)
 class ConsistencyTest {
-private SkewedCluster cluster;
-private MongoClient client;
-private ThreeShards data;
-private MongoCollection<Document> things;
+    private SkewedCluster cluster;
+    private MongoClient client;
+    private ThreeShards data;
+    private MongoCollection<Document> things;
 
-@BeforeEach
-void start(@TempDir Path directory) { cluster = new SkewedCluster(directory); client = cluster.client("routers"); data = ThreeShards.create(client); things = data.things(); }
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        cluster = new SkewedCluster(directory);
+        client = cluster.client("routers");
+        data = ThreeShards.create(client);
+        things = data.things();
+    }
 
-@AfterEach
-void stop() { cluster.close(); }
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
 
-@Test
-void operationsWaitOnlyForThePreparedWritesThatTheyNeed() {
-BsonTimestamp start = now();
-withholdDecisions("alwaysOn");
-try (ClientSession session = client.startSession()) {
-session.startTransaction();
-things.insertOne(session, document(100, 1).append("order", 7));
-things.insertOne(session, document(101, 21).append("order", 7));
-things.deleteOne(session, eq("k", 22));
-CompletableFuture<Void> commit = CompletableFuture.runAsync(session::commitTransaction, Thread::startVirtualThread);
-Awaiting.await(() -> things.find(eq("_id", 100)).first() != null);
-for (String command : List.of("update: 'things', updates: [{q: {k: 21, order: 7}, u: {$set: {paid: 1}}, upsert: true}]", "delete: 'things', deletes: [{q: {k: 21, order: 7}, limit: 0}]", "findAndModify: 'things', query: {k: {$gt: 20}, order: 7}, remove: true", "findAndModify: 'things', query: {order: 7}, sort: {k: -1}, remove: true", "insert: 'things', documents: [{_id: 22, k: 22}]", "find: 'things', filter: {k: 22}, readConcern: {level: 'linearizable'}", "find: 'things', filter: {_id: 101}, readConcern: {level: 'snapshot'}")) {
-assertThat(errorCode("{" + command + ", maxTimeMS: 150}")).as("%s", command).isEqualTo(50); }
-try (ClientSession other = client.startSession()) {
-data.increment(other, 25);
-assertThat(things.countDocuments(other, eq("n", 1))).isOne();
-other.withTransaction(() -> things.updateOne(other, eq("k", 26), inc("n", 1))); }
-withholdDecisions("off");
-commit.exceptionally(_ -> { session.commitTransaction(); return null; }).join(); }
-new StreamPrefix(this::run, "things").check(start, 1); }
+    @Test
+    void operationsWaitOnlyForThePreparedWritesThatTheyNeed() {
+        BsonTimestamp start = now();
+        withholdDecisions("alwaysOn");
+        try (ClientSession session = client.startSession()) {
+            session.startTransaction();
+            things.insertOne(session, document(100, 1).append("order", 7));
+            things.insertOne(session, document(101, 21).append("order", 7));
+            things.deleteOne(session, eq("k", 22));
+            CompletableFuture<Void> commit =
+                    CompletableFuture.runAsync(session::commitTransaction, Thread::startVirtualThread);
+            Awaiting.await(() -> things.find(eq("_id", 100)).first() != null);
+            for (String command : List.of(
+                    "update: 'things', updates: [{q: {k: 21, order: 7}, u: {$set: {paid: 1}}, upsert: true}]",
+                    "delete: 'things', deletes: [{q: {k: 21, order: 7}, limit: 0}]",
+                    "findAndModify: 'things', query: {k: {$gt: 20}, order: 7}, remove: true",
+                    "findAndModify: 'things', query: {order: 7}, sort: {k: -1}, remove: true",
+                    "insert: 'things', documents: [{_id: 22, k: 22}]",
+                    "find: 'things', filter: {k: 22}, readConcern: {level: 'linearizable'}",
+                    "find: 'things', filter: {_id: 101}, readConcern: {level: 'snapshot'}")) {
+                assertThat(errorCode("{" + command + ", maxTimeMS: 150}"))
+                        .as("%s", command)
+                        .isEqualTo(50);
+            }
+            try (ClientSession other = client.startSession()) {
+                data.increment(other, 25);
+                assertThat(things.countDocuments(other, eq("n", 1))).isOne();
+                other.withTransaction(() -> things.updateOne(other, eq("k", 26), inc("n", 1)));
+            }
+            withholdDecisions("off");
+            commit.exceptionally(_ -> {
+                        session.commitTransaction();
+                        return null;
+                    })
+                    .join();
+        }
+        new StreamPrefix(this::run, "things").check(start, 1);
+    }
 
-private void withholdDecisions(String mode) { for (String shard : List.of("shard0", "shard2")) {
-new Admin(cluster.client(shard)).run("{configureFailPoint: 'failCommand', mode: '" + mode + "', data: {failCommands: ['_shardsvrApplyTransactionDecision', '_shardsvrGetTransactionDecision'], failInternalCommands: true, errorCode: 91}}"); } }
+    private void withholdDecisions(String mode) {
+        for (String shard : List.of("shard0", "shard2")) {
+            new Admin(cluster.client(shard))
+                    .run(
+                            "{configureFailPoint: 'failCommand', mode: '" + mode
+                                    + "', data: {failCommands: ['_shardsvrApplyTransactionDecision', '_shardsvrGetTransactionDecision'], failInternalCommands: true, errorCode: 91}}");
+        }
+    }
 
-private int errorCode(String command) {
-try { BsonDocument reply = run(BsonDocument.parse(command)); return reply.containsKey("writeErrors") ? reply.getArray("writeErrors").getFirst().asDocument().getInt32("code").getValue() : 0; } catch (MongoException e) { return e.getCode(); } }
+    private int errorCode(String command) {
+        try {
+            BsonDocument reply = run(BsonDocument.parse(command));
+            return reply.containsKey("writeErrors")
+                    ? reply.getArray("writeErrors")
+                            .getFirst()
+                            .asDocument()
+                            .getInt32("code")
+                            .getValue()
+                    : 0;
+        } catch (MongoException e) {
+            return e.getCode();
+        }
+    }
 
-@Test
-void aDocumentThatWasChangedAndRestoredConflicts() {
-try (ClientSession session = client.startSession()) {
-session.startTransaction();
-assertThat(things.find(session, eq("k", 1)).first()).isNotNull();
-things.updateOne(eq("k", 1), inc("n", 1));
-things.updateOne(eq("k", 1), inc("n", -1));
-failsWith(112, true, () -> data.increment(session, 1)); } }
+    @Test
+    void aDocumentThatWasChangedAndRestoredConflicts() {
+        try (ClientSession session = client.startSession()) {
+            session.startTransaction();
+            assertThat(things.find(session, eq("k", 1)).first()).isNotNull();
+            things.updateOne(eq("k", 1), inc("n", 1));
+            things.updateOne(eq("k", 1), inc("n", -1));
+            failsWith(112, true, () -> data.increment(session, 1));
+        }
+    }
 
-@Test
-void snapshotsMatchTheStreamUnderTransactionsAndMigrations() {
-// With the cluster time ahead, the shards' writes often get equal times.
-cluster.skew("shard1", Duration.ofMinutes(10));
-things.updateOne(eq("k", 11), inc("n", 1));
-cluster.skew("shard1", Duration.ZERO);
-BsonTimestamp start = now();
-List<CompletableFuture<Void>> writers = IntStream.range(0, 6).mapToObj(seed -> CompletableFuture.runAsync(() -> write(new Random(seed)), Thread::startVirtualThread)).toList();
-for (int move = 0; move < 4; move++) { data.admin("{moveChunk: '@db.things', find: {k: 15}, to: 'shard" + move % 3 + "', _waitForDelete: true}"); }
-writers.forEach(CompletableFuture::join);
-data.admin("{reshardCollection: '@db.things', key: {_id: 'hashed'}}");
-new StreamPrefix(this::run, "things").check(start, 1); }
+    @Test
+    void snapshotsMatchTheStreamUnderTransactionsAndMigrations() {
+        // With the cluster time ahead, the shards' writes often get equal times.
+        cluster.skew("shard1", Duration.ofMinutes(10));
+        things.updateOne(eq("k", 11), inc("n", 1));
+        cluster.skew("shard1", Duration.ZERO);
+        BsonTimestamp start = now();
+        List<CompletableFuture<Void>> writers = IntStream.range(0, 6)
+                .mapToObj(seed -> CompletableFuture.runAsync(() -> write(new Random(seed)), Thread::startVirtualThread))
+                .toList();
+        for (int move = 0; move < 4; move++) {
+            data.admin("{moveChunk: '@db.things', find: {k: 15}, to: 'shard" + move % 3 + "', _waitForDelete: true}");
+        }
+        writers.forEach(CompletableFuture::join);
+        data.admin("{reshardCollection: '@db.things', key: {_id: 'hashed'}}");
+        new StreamPrefix(this::run, "things").check(start, 1);
+    }
 
-private void write(Random random) {
-for (int i = 0; i < TestSize.of(12, 200); i++) {
-things.updateMany(eq("k", random.nextInt(30)), inc("n", 1));
-try (ClientSession session = client.startSession()) { session.withTransaction(() -> {
-int id = random.nextInt(30);
-things.updateOne(session, eq("_id", random.nextInt(30)), inc("n", 1));
-things.updateOne(session, eq("_id", id), set("k", random.nextInt(30)));
-return things.updateOne(session, eq("_id", id), set("k", random.nextInt(30))); }); } } }
+    private void write(Random random) {
+        for (int i = 0; i < TestSize.of(12, 200); i++) {
+            things.updateMany(eq("k", random.nextInt(30)), inc("n", 1));
+            try (ClientSession session = client.startSession()) {
+                session.withTransaction(() -> {
+                    int id = random.nextInt(30);
+                    things.updateOne(session, eq("_id", random.nextInt(30)), inc("n", 1));
+                    things.updateOne(session, eq("_id", id), set("k", random.nextInt(30)));
+                    return things.updateOne(session, eq("_id", id), set("k", random.nextInt(30)));
+                });
+            }
+        }
+    }
 
-@Test
-void aSnapshotOutlivesTheDropOfItsDatabase() {
-try (ClientSession session = client.startSession(ClientSessionOptions.builder().snapshot(true).build())) {
-assertThat(things.countDocuments(session)).isEqualTo(30);
-data.database().drop();
-assertThat(things.countDocuments(session)).isEqualTo(30); } }
+    @Test
+    void aSnapshotOutlivesTheDropOfItsDatabase() {
+        try (ClientSession session = client.startSession(
+                ClientSessionOptions.builder().snapshot(true).build())) {
+            assertThat(things.countDocuments(session)).isEqualTo(30);
+            data.database().drop();
+            assertThat(things.countDocuments(session)).isEqualTo(30);
+        }
+    }
 
-@Test
-void writesFollowTheRenameEventOnlyIfTheyWentToTheRenamedCollection() {
-data.admin("{shardCollection: '@db.live', key: {k: 'hashed'}}");
-MongoCollection<Document> live = data.database().getCollection("live");
-new Admin(cluster.client("shard0")).run("{configureFailPoint: 'failCommand', mode: 'alwaysOn', data: {failCommands: ['_shardsvrRenameCollection'], failInternalCommands: true, blockConnection: true, blockTimeMS: 300}}");
-try (var stream = data.database().watch().cursor()) {
-CompletableFuture<Void> rename = CompletableFuture.runAsync(() -> data.admin("{renameCollection: '@db.things', to: '@db.live', dropTarget: true}"), Thread::startVirtualThread);
-for (int id = 100; !rename.isDone(); id++) { live.insertOne(document(id, 10 + id % 20)); }
-rename.join();
-long expected = live.countDocuments();
-live.deleteOne(eq("k", 0));
-long mirrored = 0;
-for (String type = stream.next().getOperationTypeString(); !type.equals("delete"); type = stream.next().getOperationTypeString()) { mirrored = type.equals("rename") ? 30 : mirrored + 1; }
-assertThat(mirrored).isEqualTo(expected); } }
+    @Test
+    void writesFollowTheRenameEventOnlyIfTheyWentToTheRenamedCollection() {
+        data.admin("{shardCollection: '@db.live', key: {k: 'hashed'}}");
+        MongoCollection<Document> live = data.database().getCollection("live");
+        new Admin(cluster.client("shard0"))
+                .run(
+                        "{configureFailPoint: 'failCommand', mode: 'alwaysOn', data: {failCommands: ['_shardsvrRenameCollection'], failInternalCommands: true, blockConnection: true, blockTimeMS: 300}}");
+        try (var stream = data.database().watch().cursor()) {
+            CompletableFuture<Void> rename = CompletableFuture.runAsync(
+                    () -> data.admin("{renameCollection: '@db.things', to: '@db.live', dropTarget: true}"),
+                    Thread::startVirtualThread);
+            for (int id = 100; !rename.isDone(); id++) {
+                live.insertOne(document(id, 10 + id % 20));
+            }
+            rename.join();
+            long expected = live.countDocuments();
+            live.deleteOne(eq("k", 0));
+            long mirrored = 0;
+            for (String type = stream.next().getOperationTypeString();
+                    !type.equals("delete");
+                    type = stream.next().getOperationTypeString()) {
+                mirrored = type.equals("rename") ? 30 : mirrored + 1;
+            }
+            assertThat(mirrored).isEqualTo(expected);
+        }
+    }
 
-@ParameterizedTest
-@CsvSource({"router0, PT0S", "router0, PT10M", "router1, -PT10M", "shard2, P5000D", "router0, P40000D"})
-void aClientSeesItsWritesThroughAnyRouterWhateverAClockSays(String process, Duration ahead) {
-cluster.skew(process, ahead);
-cluster.client("router0").getDatabase(data.database().getName()).runCommand(Document.parse("{find: 'things', filter: {k: 21}, readConcern: {level: 'snapshot'}}"));
-for (int id = 100; id < 120; id++) {
-try (ClientSession causal = client.startSession(); ClientSession fresh = client.startSession()) {
-things.insertOne(causal, document(id, id));
-fresh.startTransaction();
-assertThat(things.find(fresh, eq("k", 1)).first()).isNotNull();
-data.increment(fresh, id);
-fresh.commitTransaction();
-assertThat(things.find(causal, eq("_id", id)).first()).isNotNull(); }
-if (id == 110) { cluster.skew(process, Duration.ZERO); } } }
+    @ParameterizedTest
+    @CsvSource({"router0, PT0S", "router0, PT10M", "router1, -PT10M", "shard2, P5000D", "router0, P40000D"})
+    void aClientSeesItsWritesThroughAnyRouterWhateverAClockSays(String process, Duration ahead) {
+        cluster.skew(process, ahead);
+        cluster.client("router0")
+                .getDatabase(data.database().getName())
+                .runCommand(Document.parse("{find: 'things', filter: {k: 21}, readConcern: {level: 'snapshot'}}"));
+        for (int id = 100; id < 120; id++) {
+            try (ClientSession causal = client.startSession();
+                    ClientSession fresh = client.startSession()) {
+                things.insertOne(causal, document(id, id));
+                fresh.startTransaction();
+                assertThat(things.find(fresh, eq("k", 1)).first()).isNotNull();
+                data.increment(fresh, id);
+                fresh.commitTransaction();
+                assertThat(things.find(causal, eq("_id", id)).first()).isNotNull();
+            }
+            if (id == 110) {
+                cluster.skew(process, Duration.ZERO);
+            }
+        }
+    }
 
-private BsonTimestamp now() { return run(BsonDocument.parse("{find: 'things', readConcern: {level: 'snapshot'}}")).getDocument("cursor").getTimestamp("atClusterTime"); }
+    private BsonTimestamp now() {
+        return run(BsonDocument.parse("{find: 'things', readConcern: {level: 'snapshot'}}"))
+                .getDocument("cursor")
+                .getTimestamp("atClusterTime");
+    }
 
-private BsonDocument run(BsonDocument command) { return cluster.client("router1").getDatabase(data.database().getName()).runCommand(command, BsonDocument.class); } }
+    private BsonDocument run(BsonDocument command) {
+        return cluster.client("router1").getDatabase(data.database().getName()).runCommand(command, BsonDocument.class);
+    }
+}

@@ -1,6 +1,5 @@
 package io.ostraka.acceptance.upgrade;
 
-import io.ostraka.core.format.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoClient;
@@ -8,9 +7,9 @@ import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
-import io.ostraka.storage.Stamp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

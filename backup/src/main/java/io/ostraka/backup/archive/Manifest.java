@@ -1,8 +1,7 @@
 package io.ostraka.backup.archive;
 
-import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.file.CheckedFile;
-import io.ostraka.storage.Stamp;
+import io.ostraka.core.format.DataFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@ import io.ostraka.command.spec.BackupSpecs;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.file.Durable;
-import io.ostraka.storage.TableFiles;
+import io.ostraka.storage.files.TableFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;

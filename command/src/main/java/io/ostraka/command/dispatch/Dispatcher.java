@@ -315,14 +315,23 @@ public final class Dispatcher {
         if (signer.isPresent() && !client.ofCluster() && !isSignedAdvance(heard, request, client)) {
             return;
         }
-        if (!client.ofCluster() && isTooFarAhead(heard)) { time.refresh();
-if (isTooFarAhead(heard)) { throw CLUSTER_TIME_FAILS_RATE_LIMITER.because("New cluster time, %d, is too far from this node's wall clock time, %d.", Integer.toUnsignedLong(heard.getTime()), clock.wallMillis() / 1_000); } }
+        if (!client.ofCluster() && isTooFarAhead(heard)) {
+            time.refresh();
+            if (isTooFarAhead(heard)) {
+                throw CLUSTER_TIME_FAILS_RATE_LIMITER.because(
+                        "New cluster time, %d, is too far from this node's wall clock time, %d.",
+                        Integer.toUnsignedLong(heard.getTime()), clock.wallMillis() / 1_000);
+            }
+        }
         time.heard(heard, client.ofCluster());
     }
 
-    private boolean isTooFarAhead(BsonTimestamp heard) { return Integer.toUnsignedLong(heard.getTime()) > Math.max(clock.wallMillis() / 1_000, time.clusterTime().getValue() >>> 32) + DRIFT_SECONDS; }
+    private boolean isTooFarAhead(BsonTimestamp heard) {
+        return Integer.toUnsignedLong(heard.getTime())
+                > Math.max(clock.wallMillis() / 1_000, time.clusterTime().getValue() >>> 32) + DRIFT_SECONDS;
+    }
 
-private boolean isSignedAdvance(BsonTimestamp heard, RawDocument request, Client client) {
+    private boolean isSignedAdvance(BsonTimestamp heard, RawDocument request, Client client) {
         return client.connection().isAuthenticated()
                 && heard.compareTo(time.clusterTime()) > 0
                 && signer.orElseThrow()

@@ -9,17 +9,17 @@ import static io.ostraka.command.dispatch.CommandRequirements.write;
 
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.request.CappedRequest;
-import io.ostraka.command.request.CollModRequest;
 import io.ostraka.command.request.CollectionUuid;
-import io.ostraka.command.request.CreateIndexesRequest;
-import io.ostraka.command.request.CreateRequest;
-import io.ostraka.command.request.DropIndexesRequest;
-import io.ostraka.command.request.ListCollectionsRequest;
-import io.ostraka.command.request.ListDatabasesRequest;
-import io.ostraka.command.request.ListIndexesRequest;
-import io.ostraka.command.request.PlanCacheRequest;
-import io.ostraka.command.request.RenameRequest;
+import io.ostraka.command.request.catalog.CappedRequest;
+import io.ostraka.command.request.catalog.CollModRequest;
+import io.ostraka.command.request.catalog.CreateIndexesRequest;
+import io.ostraka.command.request.catalog.CreateRequest;
+import io.ostraka.command.request.catalog.DropIndexesRequest;
+import io.ostraka.command.request.catalog.ListCollectionsRequest;
+import io.ostraka.command.request.catalog.ListDatabasesRequest;
+import io.ostraka.command.request.catalog.ListIndexesRequest;
+import io.ostraka.command.request.catalog.RenameRequest;
+import io.ostraka.command.request.read.PlanCacheRequest;
 import io.ostraka.core.placement.Namespace;
 import org.jspecify.annotations.NullMarked;
 

@@ -11,17 +11,17 @@ import static io.ostraka.command.dispatch.CommandRequirements.write;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.request.AggregateRequest;
-import io.ostraka.command.request.BulkWriteRequest;
-import io.ostraka.command.request.CountRequest;
-import io.ostraka.command.request.DeleteRequest;
-import io.ostraka.command.request.DistinctRequest;
-import io.ostraka.command.request.ExplainRequest;
-import io.ostraka.command.request.FileMd5Request;
-import io.ostraka.command.request.FindAndModifyRequest;
-import io.ostraka.command.request.FindRequest;
-import io.ostraka.command.request.InsertRequest;
-import io.ostraka.command.request.UpdateRequest;
+import io.ostraka.command.request.read.AggregateRequest;
+import io.ostraka.command.request.read.CountRequest;
+import io.ostraka.command.request.read.DistinctRequest;
+import io.ostraka.command.request.read.ExplainRequest;
+import io.ostraka.command.request.read.FileMd5Request;
+import io.ostraka.command.request.read.FindRequest;
+import io.ostraka.command.request.write.BulkWriteRequest;
+import io.ostraka.command.request.write.DeleteRequest;
+import io.ostraka.command.request.write.FindAndModifyRequest;
+import io.ostraka.command.request.write.InsertRequest;
+import io.ostraka.command.request.write.UpdateRequest;
 import org.jspecify.annotations.NullMarked;
 
 /** Declarations of queries, writes and cursors. */

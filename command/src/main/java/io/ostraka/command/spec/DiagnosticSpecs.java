@@ -12,7 +12,7 @@ import static io.ostraka.command.dispatch.CommandRequirements.read;
 import io.ostraka.command.dispatch.CommandRequirements.Scope;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.request.ValidateMetadataRequest;
+import io.ostraka.command.request.catalog.ValidateMetadataRequest;
 import org.jspecify.annotations.NullMarked;
 
 /** Declarations of the handshake and diagnostic commands. */

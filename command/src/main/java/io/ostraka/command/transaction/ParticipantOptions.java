@@ -1,11 +1,11 @@
 package io.ostraka.command.transaction;
 
-import org.bson.BsonInt32;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import java.util.Optional;
+import org.bson.BsonInt32;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -45,12 +45,16 @@ public record ParticipantOptions(Snapshot snapshot, long time, Optional<Transact
     }
 
     /** Returns the position of a statement's request within its transaction, or 0 if no router of this release sent it. */
-public static int step(Operation operation) {
-RawCursor field = operation.client().ofCluster() ? operation.request().find(FIELD) : null;
-return field != null && field.document().get("step") instanceof BsonInt32 step ? step.getValue() : 0; }
+    public static int step(Operation operation) {
+        RawCursor field = operation.client().ofCluster() ? operation.request().find(FIELD) : null;
+        return field != null && field.document().get("step") instanceof BsonInt32 step ? step.getValue() : 0;
+    }
 
-public void addTo(RawBuilder command, int step) {
-        command.openDocument(FIELD).put("snapshot", snapshot.name()).put("time", time).put("step", step);
+    public void addTo(RawBuilder command, int step) {
+        command.openDocument(FIELD)
+                .put("snapshot", snapshot.name())
+                .put("time", time)
+                .put("step", step);
         retryableWrite.ifPresent(id -> command.put("retryableWrite", id.toRaw()));
         command.close();
     }

@@ -31,11 +31,12 @@ public record ResumeToken(long time, int step, String shard, int row, Kind kind,
 
     private static final byte TIMESTAMP = (byte) 0x82;
     private static final byte AFTER_ALL = (byte) 0xFF;
-    
-/** Starts no UTF-8 text, and sorts after every shard name. */
-private static final byte STEP = (byte) 0xFE;
 
-private static final int LAST_ROW = Integer.MAX_VALUE - 1; private static final int HEAD = 1 + Long.BYTES;
+    /** Starts no UTF-8 text, and sorts after every shard name. */
+    private static final byte STEP = (byte) 0xFE;
+
+    private static final int LAST_ROW = Integer.MAX_VALUE - 1;
+    private static final int HEAD = 1 + Long.BYTES;
 
     /** The number of bytes after the shard name. */
     private static final int TAIL = 1 + Integer.BYTES + 1 + Integer.BYTES;
@@ -55,15 +56,20 @@ private static final int LAST_ROW = Integer.MAX_VALUE - 1; private static final 
         return new ResumeToken(time, step, shard, row, kind, number);
     }
 
-/** Returns the position just before the event. */
-public ResumeToken before() { return row == 0 ? afterStep(step - 1, shard) : new ResumeToken(time, step, shard, row - 1, Kind.INVALIDATE, 0); }
+    /** Returns the position just before the event. */
+    public ResumeToken before() {
+        return row == 0 ? afterStep(step - 1, shard) : new ResumeToken(time, step, shard, row - 1, Kind.INVALIDATE, 0);
+    }
 
-/** Returns the position that this event has among the events of another shard. */
-public ResumeToken on(String other) {
-boolean precedes = new ResumeToken(time, step, other, row, kind, fragment).compareTo(this) < 0;
-return afterStep(precedes ? step : step - 1, other); }
+    /** Returns the position that this event has among the events of another shard. */
+    public ResumeToken on(String other) {
+        boolean precedes = new ResumeToken(time, step, other, row, kind, fragment).compareTo(this) < 0;
+        return afterStep(precedes ? step : step - 1, other);
+    }
 
-private ResumeToken afterStep(int last, String name) { return last < 0 ? highWater(time - 1) : new ResumeToken(time, last, name, LAST_ROW, Kind.INVALIDATE, 0); }
+    private ResumeToken afterStep(int last, String name) {
+        return last < 0 ? highWater(time - 1) : new ResumeToken(time, last, name, LAST_ROW, Kind.INVALIDATE, 0);
+    }
 
     private byte[] bytes() {
         if (kind == Kind.HIGH_WATER) {
@@ -74,7 +80,13 @@ private ResumeToken afterStep(int last, String name) { return last < 0 ? highWat
                     .array();
         }
         byte[] name = shard.getBytes(StandardCharsets.UTF_8);
-        byte[] position = step == 0 ? new byte[0] : ByteBuffer.allocate(1 + Integer.BYTES).put(STEP).putInt(step).array(); return ByteBuffer.allocate(HEAD + position.length + name.length + TAIL).put(TIMESTAMP).putLong(time).put(position)
+        byte[] position = step == 0
+                ? new byte[0]
+                : ByteBuffer.allocate(1 + Integer.BYTES).put(STEP).putInt(step).array();
+        return ByteBuffer.allocate(HEAD + position.length + name.length + TAIL)
+                .put(TIMESTAMP)
+                .putLong(time)
+                .put(position)
                 .put(name)
                 .put((byte) 0)
                 .putInt(row)
@@ -110,10 +122,12 @@ private ResumeToken afterStep(int last, String name) { return last < 0 ? highWat
             return highWater(time);
         }
         int nameEnds = bytes.length - TAIL;
-        int nameStarts = bytes[HEAD] == STEP ? HEAD + 1 + Integer.BYTES : HEAD; if (nameEnds < nameStarts || bytes[nameEnds] != 0) {
+        int nameStarts = bytes[HEAD] == STEP ? HEAD + 1 + Integer.BYTES : HEAD;
+        if (nameEnds < nameStarts || bytes[nameEnds] != 0) {
             throw foreign();
         }
-        int step = nameStarts == HEAD ? 0 : buffer.getInt(HEAD + 1); String shard = new String(bytes, nameStarts, nameEnds - nameStarts, StandardCharsets.UTF_8);
+        int step = nameStarts == HEAD ? 0 : buffer.getInt(HEAD + 1);
+        String shard = new String(bytes, nameStarts, nameEnds - nameStarts, StandardCharsets.UTF_8);
         buffer.position(nameEnds + 1);
         int row = buffer.getInt();
         byte kind = buffer.get();

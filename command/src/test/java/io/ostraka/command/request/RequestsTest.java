@@ -4,6 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.request.catalog.CreateIndexesRequest;
+import io.ostraka.command.request.catalog.DropIndexesRequest;
+import io.ostraka.command.request.catalog.RenameRequest;
+import io.ostraka.command.request.read.AggregateRequest;
+import io.ostraka.command.request.read.CountRequest;
+import io.ostraka.command.request.read.ExplainRequest;
+import io.ostraka.command.request.read.FindRequest;
+import io.ostraka.command.request.write.DeleteRequest;
+import io.ostraka.command.request.write.FindAndModifyRequest;
+import io.ostraka.command.request.write.InsertRequest;
+import io.ostraka.command.request.write.Modification;
+import io.ostraka.command.request.write.UpdateRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;

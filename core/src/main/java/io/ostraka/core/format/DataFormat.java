@@ -1,23 +1,40 @@
 package io.ostraka.core.format;
 
 import org.jspecify.annotations.NullMarked;
+
 /** What each data format version allows a primary to write. Versions 1 and 5 were released; see docs/internals/formats.md. */
 @NullMarked
 public enum DataFormat {
-TWO_PHASE_COMMIT(2), REDO_LOG(2), HASH_VERSION_2(2), QUERY_SAMPLING(2), UNIQUE_UNORDERED_INDEXES(2), OPLOG_RUNS(3), LOCAL_JOURNAL(5), SORTED_SERIES_METADATA(6), TEMPORARY_COLLECTION_LEASES(6), ORDERED_RENAME(6),
-/** Proposals carry what undo records and the order of a transaction's events need. */
-VERSIONED_PROPOSALS(6);
+    TWO_PHASE_COMMIT(2),
+    REDO_LOG(2),
+    HASH_VERSION_2(2),
+    QUERY_SAMPLING(2),
+    UNIQUE_UNORDERED_INDEXES(2),
+    OPLOG_RUNS(3),
+    LOCAL_JOURNAL(5),
+    SORTED_SERIES_METADATA(6),
+    TEMPORARY_COLLECTION_LEASES(6),
+    ORDERED_RENAME(6),
+    /** Proposals carry what undo records and the order of a transaction's events need. */
+    VERSIONED_PROPOSALS(6);
 
-/** The version of a directory until its replica set enables a newer one. */
-public static final int FIRST = 1;
+    /** The version of a directory until its replica set enables a newer one. */
+    public static final int FIRST = 1;
 
-/** The newest version that this release reads and writes. */
-public static final int LATEST = 6;
+    /** The newest version that this release reads and writes. */
+    public static final int LATEST = 6;
 
-private final int since;
+    private final int since;
 
-DataFormat(int since) { this.since = since; }
+    DataFormat(int since) {
+        this.since = since;
+    }
 
-public int since() { return since; }
+    public int since() {
+        return since;
+    }
 
-public boolean isAllowedIn(int version) { return version >= since; } }
+    public boolean isAllowedIn(int version) {
+        return version >= since;
+    }
+}

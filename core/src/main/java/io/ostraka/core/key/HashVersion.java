@@ -1,7 +1,7 @@
 package io.ostraka.core.key;
 
-import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import java.util.Arrays;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;

@@ -35,6 +35,6 @@ public interface ClusterTimeSource {
      */
     default void answered(BsonTimestamp operationTime, BsonTimestamp writeTime, Operation operation) {}
 
-/** Fetches the time from the other processes, if this one does not receive it by replication. */
-default void refresh() {}
+    /** Fetches the time from the other processes, if this one does not receive it by replication. */
+    default void refresh() {}
 }

@@ -13,12 +13,12 @@ public final class HybridClock implements ClusterTimeSource {
     private static final long BELIEVED_AHEAD_SECONDS = 10;
 
     /** While this clock is ahead of the wall clock, the cluster's time advances by one per write. A client may add this many. */
-private static final long BELIEVED_TICKS = 1 << 20;
+    private static final long BELIEVED_TICKS = 1 << 20;
 
-/** The year 2100. Following a wall clock beyond it could exhaust the cluster time, which ends in 2106. */
-private static final long MAX_WALL_MILLIS = 4_102_444_800_000L;
+    /** The year 2100. Following a wall clock beyond it could exhaust the cluster time, which ends in 2106. */
+    private static final long MAX_WALL_MILLIS = 4_102_444_800_000L;
 
-private final Clock clock;
+    private final Clock clock;
     private final AtomicLong highest = new AtomicLong();
     private final AtomicLong applied = new AtomicLong();
     private final AtomicLong config = new AtomicLong();
@@ -27,11 +27,16 @@ private final Clock clock;
         this.clock = clock;
     }
 
-    public Clock source() { return clock; }
+    public Clock source() {
+        return clock;
+    }
 
-/** Returns the wall clock as a cluster time, or 0 if it is implausible. */
+    /** Returns the wall clock as a cluster time, or 0 if it is implausible. */
     public static long ofWall(long wallMillis) {
-        if (wallMillis < 0 || wallMillis > MAX_WALL_MILLIS) { return 0; } return wallMillis / 1000 << 32 | wallMillis % 1000 << 22;
+        if (wallMillis < 0 || wallMillis > MAX_WALL_MILLIS) {
+            return 0;
+        }
+        return wallMillis / 1000 << 32 | wallMillis % 1000 << 22;
     }
 
     /** Returns a time for a new write, no earlier than the wall clock or any received time. */
@@ -58,7 +63,9 @@ private final Clock clock;
     @Override
     public void heard(BsonTimestamp time, boolean trusted) {
         long limit = (ofWall(clock.wallMillis()) >>> 32) + BELIEVED_AHEAD_SECONDS;
-        if (trusted || Integer.toUnsignedLong(time.getTime()) <= limit || Long.compareUnsigned(time.getValue(), highest.get() + BELIEVED_TICKS) <= 0) {
+        if (trusted
+                || Integer.toUnsignedLong(time.getTime()) <= limit
+                || Long.compareUnsigned(time.getValue(), highest.get() + BELIEVED_TICKS) <= 0) {
             raise(highest, time.getValue());
         }
     }

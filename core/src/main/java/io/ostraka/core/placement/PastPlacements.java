@@ -1,35 +1,48 @@
 package io.ostraka.core.placement;
 
-import java.util.LinkedHashMap;
-import java.util.function.ToIntFunction;
 import io.ostraka.core.memory.MemoryBudget;
-import org.jspecify.annotations.NullMarked;
-import org.bson.BsonTimestamp;
-import java.util.function.Supplier;
+import java.util.LinkedHashMap;
 import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import org.bson.BsonTimestamp;
+import org.jspecify.annotations.NullMarked;
+
 /** Caches the placements that recent snapshot reads have used. They never change. Thread-safe. */
 @NullMarked
 public final class PastPlacements<T> {
-/** An entry's estimated size, and that of each of its chunks or ranges. */
-private static final int ENTRY_BYTES = 2_048;
+    /** An entry's estimated size, and that of each of its chunks or ranges. */
+    private static final int ENTRY_BYTES = 2_048;
 
-private static final int RANGE_BYTES = 128;
+    private static final int RANGE_BYTES = 128;
 
-private record Key(Namespace namespace, BsonTimestamp time) {}
+    private record Key(Namespace namespace, BsonTimestamp time) {}
 
-private final LinkedHashMap<Key, T> entries = new LinkedHashMap<>(16, 0.75f, true);
-private final ToIntFunction<T> ranges;
-private long bytes;
+    private final LinkedHashMap<Key, T> entries = new LinkedHashMap<>(16, 0.75f, true);
+    private final ToIntFunction<T> ranges;
+    private long bytes;
 
-public PastPlacements(ToIntFunction<T> ranges) { this.ranges = ranges; }
+    public PastPlacements(ToIntFunction<T> ranges) {
+        this.ranges = ranges;
+    }
 
-public synchronized Optional<T> find(Namespace namespace, BsonTimestamp time) { return Optional.ofNullable(entries.get(new Key(namespace, time))); }
+    public synchronized Optional<T> find(Namespace namespace, BsonTimestamp time) {
+        return Optional.ofNullable(entries.get(new Key(namespace, time)));
+    }
 
-public T get(Namespace namespace, BsonTimestamp time, Supplier<T> loader) { return find(namespace, time).orElseGet(() -> add(new Key(namespace, time), loader.get())); }
+    public T get(Namespace namespace, BsonTimestamp time, Supplier<T> loader) {
+        return find(namespace, time).orElseGet(() -> add(new Key(namespace, time), loader.get()));
+    }
 
-private synchronized T add(Key key, T value) {
-bytes += entries.putIfAbsent(key, value) == null ? size(value) : 0;
-while (entries.size() > 1 && bytes > MemoryBudget.HEAP.cacheBytes() / 4) { bytes -= size(entries.pollFirstEntry().getValue()); }
-return value; }
+    private synchronized T add(Key key, T value) {
+        bytes += entries.putIfAbsent(key, value) == null ? size(value) : 0;
+        while (entries.size() > 1 && bytes > MemoryBudget.HEAP.cacheBytes() / 4) {
+            bytes -= size(entries.pollFirstEntry().getValue());
+        }
+        return value;
+    }
 
-private long size(T value) { return ENTRY_BYTES + (long) RANGE_BYTES * ranges.applyAsInt(value); } }
+    private long size(T value) {
+        return ENTRY_BYTES + (long) RANGE_BYTES * ranges.applyAsInt(value);
+    }
+}

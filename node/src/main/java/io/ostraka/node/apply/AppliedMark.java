@@ -2,7 +2,7 @@ package io.ostraka.node.apply;
 
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.replication.LogPosition;
-import io.ostraka.storage.FolderRefused;
+import io.ostraka.storage.directory.FolderRefused;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;

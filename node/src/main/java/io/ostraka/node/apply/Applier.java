@@ -1,128 +1,200 @@
 package io.ostraka.node.apply;
 
-import io.ostraka.node.change.Change;
-import org.bson.BsonTimestamp;
-import io.ostraka.storage.Batch;
-import java.util.ArrayList;
-import java.util.List;
-import java.nio.ByteBuffer;
-import io.ostraka.node.change.Proposal;
-import io.ostraka.storage.ReadView;
-import io.ostraka.node.change.ProposalCodec;
-import java.util.Map;
-import io.ostraka.node.change.DocumentSum;
-import io.ostraka.storage.Family;
-import io.ostraka.node.change.OplogRow;
-import io.ostraka.core.key.RecordId;
-import org.jspecify.annotations.Nullable;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CatalogChange;
+import io.ostraka.node.change.Change;
+import io.ostraka.node.change.DocumentSum;
+import io.ostraka.node.change.OplogRow;
+import io.ostraka.node.change.Proposal;
+import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.node.legacy.ReferencedRecords;
 import io.ostraka.replication.LogEntry;
+import io.ostraka.storage.Batch;
+import io.ostraka.storage.Family;
+import io.ostraka.storage.ReadView;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
 /** Turns committed entries into one batch. It evaluates nothing and writes nothing. Single-use. */
 @NullMarked
 final class Applier {
-/** What is derived from the store when it opens, and then follows each batch. */
-record StoreState(History history, RedoLog redo, ReferencedRecords referenced, Map<Integer, VersionedBatch.Counters> counters) {}
+    /** What is derived from the store when it opens, and then follows each batch. */
+    record StoreState(
+            History history,
+            RedoLog redo,
+            ReferencedRecords referenced,
+            Map<Integer, VersionedBatch.Counters> counters) {}
 
-private final Batch batch;
-private final StoreState stored;
-private final AppliedState before;
-private final VersionedBatch data;
-private final PreparedTracker prepared;
-private final List<Proposal> proposals = new ArrayList<>();
-private final List<Long> times = new ArrayList<>();
-private long lastTime;
-private long oplogBytes;
+    private final Batch batch;
+    private final StoreState stored;
+    private final AppliedState before;
+    private final VersionedBatch data;
+    private final PreparedTracker prepared;
+    private final List<Proposal> proposals = new ArrayList<>();
+    private final List<Long> times = new ArrayList<>();
+    private long lastTime;
+    private long oplogBytes;
 
-Applier(Batch batch, ReadView snapshot, StoreState stored, AppliedState before) {
-this.batch = batch; this.stored = stored; this.before = before;
-data = new VersionedBatch(batch, snapshot, new UndoWriter(batch, stored.history(), before.time()), before.catalog(), stored.counters());
-prepared = new PreparedTracker(before.prepared()); }
+    Applier(Batch batch, ReadView snapshot, StoreState stored, AppliedState before) {
+        this.batch = batch;
+        this.stored = stored;
+        this.before = before;
+        data = new VersionedBatch(
+                batch,
+                snapshot,
+                new UndoWriter(batch, stored.history(), before.time()),
+                before.catalog(),
+                stored.counters());
+        prepared = new PreparedTracker(before.prepared());
+    }
 
-/**
- * Adds the entries and returns the state after them. They get consecutive cluster times, starting at or after their latest
- * clock reading. An entry that was proposed in another term only advances the position.
- */
-AppliedState apply(List<LogEntry> entries, FailedEntries failed) {
-long time = before.time();
-for (LogEntry entry : entries) {
-if (entry.proposalTerm() == entry.position().term()) {
-reporting(entry, failed, () -> proposals.add(ProposalCodec.decode(entry.proposal())));
-long reading = proposals.getLast().reading();
-time = Long.compareUnsigned(reading, time) > 0 ? reading - 1 : time; } }
-lastTime = time + proposals.size();
-boolean together = proposals.stream().anyMatch(Proposal::stampsBatch);
-Iterator<Proposal> next = proposals.iterator();
-for (LogEntry entry : entries) {
-if (entry.proposalTerm() == entry.position().term()) {
-long own = ++time;
-reporting(entry, failed, () -> apply(next.next(), entry.position().term(), own, together ? lastTime : own)); }
-times.add(together ? lastTime : time); }
-AppliedState after = new AppliedState(entries.isEmpty() ? before.position() : entries.getLast().position(), lastTime, data.catalog(), prepared.undecided());
-stored.referenced().finish(batch, ident -> after.catalog().byIdent(ident).isPresent() || stored.history().retained().contains(ident));
-data.finish();
-MetaRows.putPosition(batch, after);
-stored.redo().append(batch, before.time(), lastTime, entries);
-return after; }
+    /**
+     * Adds the entries and returns the state after them. They get consecutive cluster times, starting at or after their latest
+     * clock reading. An entry that was proposed in another term only advances the position.
+     */
+    AppliedState apply(List<LogEntry> entries, FailedEntries failed) {
+        long time = before.time();
+        for (LogEntry entry : entries) {
+            if (entry.proposalTerm() == entry.position().term()) {
+                reporting(entry, failed, () -> proposals.add(ProposalCodec.decode(entry.proposal())));
+                long reading = proposals.getLast().reading();
+                time = Long.compareUnsigned(reading, time) > 0 ? reading - 1 : time;
+            }
+        }
+        lastTime = time + proposals.size();
+        boolean together = proposals.stream().anyMatch(Proposal::stampsBatch);
+        Iterator<Proposal> next = proposals.iterator();
+        for (LogEntry entry : entries) {
+            if (entry.proposalTerm() == entry.position().term()) {
+                long own = ++time;
+                reporting(
+                        entry,
+                        failed,
+                        () -> apply(next.next(), entry.position().term(), own, together ? lastTime : own));
+            }
+            times.add(together ? lastTime : time);
+        }
+        AppliedState after = new AppliedState(
+                entries.isEmpty() ? before.position() : entries.getLast().position(),
+                lastTime,
+                data.catalog(),
+                prepared.undecided());
+        stored.referenced()
+                .finish(
+                        batch,
+                        ident -> after.catalog().byIdent(ident).isPresent()
+                                || stored.history().retained().contains(ident));
+        data.finish();
+        MetaRows.putPosition(batch, after);
+        stored.redo().append(batch, before.time(), lastTime, entries);
+        return after;
+    }
 
-private void reporting(LogEntry entry, FailedEntries failed, Runnable work) { try { work.run(); } catch (RuntimeException e) { throw failed.report(entry, data.catalog(), e); } }
+    private void reporting(LogEntry entry, FailedEntries failed, Runnable work) {
+        try {
+            work.run();
+        } catch (RuntimeException e) {
+            throw failed.report(entry, data.catalog(), e);
+        }
+    }
 
-private void apply(Proposal proposal, long term, long time, long visibleTime) {
-Optional<Long> commitTime = prepared.decide(data.catalog(), proposal).map(BsonTimestamp::getValue);
-data.startProposal(visibleTime, commitTime.orElse(visibleTime));
-OplogAppender oplog = new OplogAppender(batch, term, time);
-List<Change> changes = new ArrayList<>(proposal.changes());
-for (int at = 0; at < changes.size(); at++) { switch (changes.get(at)) {
-case Change.PatchRecord patch -> { Change.PutRecord put = patch.applyTo(data.stored(patch.collection(), patch.id())); record(put.collection(), put.id(), put.document()); changes.set(at, put); }
-case Change.PutRecord put -> record(put.collection(), put.id(), put.document());
-case Change.DeleteRecord delete -> record(delete.collection(), delete.id(), null);
-case Change.PutStamped put -> { stamp(put, visibleTime); commitTime = Optional.of(visibleTime); }
-case Change.PutEntry put -> data.putEntry(put);
-case Change.DeleteEntry delete -> data.deleteEntry(delete);
-case Change.Count count -> data.count(count);
-case Change.OfCatalog(var inner) -> redefine(inner, visibleTime);
-case Change.Row row -> oplog.add(row, document(changes, row.after()));
-case Change.DocumentRow row -> oplog.add(row, document(changes, row.after()));
-case Change.EventStep(var step) -> oplog.startStep(step);
-case Change.TruncateOplog(var below) -> truncateOplog(below);
-case Change.RedoLease lease -> stored.redo().update(lease, time); } }
-commitTime.ifPresent(oplog::committedAt);
-long bytes = oplog.finish();
-if (bytes > 0) { oplogBytes += bytes; data.count(new Change.Count(Change.OPLOG, new DocumentSum(1, bytes, 0), DocumentSum.NONE)); } }
+    private void apply(Proposal proposal, long term, long time, long visibleTime) {
+        Optional<Long> commitTime = prepared.decide(data.catalog(), proposal).map(BsonTimestamp::getValue);
+        data.startProposal(visibleTime, commitTime.orElse(visibleTime));
+        OplogAppender oplog = new OplogAppender(batch, term, time);
+        List<Change> changes = new ArrayList<>(proposal.changes());
+        for (int at = 0; at < changes.size(); at++) {
+            switch (changes.get(at)) {
+                case Change.PatchRecord patch -> {
+                    Change.PutRecord put = patch.applyTo(data.stored(patch.collection(), patch.id()));
+                    record(put.collection(), put.id(), put.document());
+                    changes.set(at, put);
+                }
+                case Change.PutRecord put -> record(put.collection(), put.id(), put.document());
+                case Change.DeleteRecord delete -> record(delete.collection(), delete.id(), null);
+                case Change.PutStamped put -> {
+                    stamp(put, visibleTime);
+                    commitTime = Optional.of(visibleTime);
+                }
+                case Change.PutEntry put -> data.putEntry(put);
+                case Change.DeleteEntry delete -> data.deleteEntry(delete);
+                case Change.Count count -> data.count(count);
+                case Change.OfCatalog(var inner) -> redefine(inner, visibleTime);
+                case Change.Row row -> oplog.add(row, document(changes, row.after()));
+                case Change.DocumentRow row -> oplog.add(row, document(changes, row.after()));
+                case Change.EventStep(var step) -> oplog.startStep(step);
+                case Change.TruncateOplog(var below) -> truncateOplog(below);
+                case Change.RedoLease lease -> stored.redo().update(lease, time);
+            }
+        }
+        commitTime.ifPresent(oplog::committedAt);
+        long bytes = oplog.finish();
+        if (bytes > 0) {
+            oplogBytes += bytes;
+            data.count(new Change.Count(Change.OPLOG, new DocumentSum(1, bytes, 0), DocumentSum.NONE));
+        }
+    }
 
-private void record(int collection, RecordId id, @Nullable RawDocument document) { stored.referenced().beforeWrite(collection, id); data.record(collection, id, document); }
+    private void record(int collection, RecordId id, @Nullable RawDocument document) {
+        stored.referenced().beforeWrite(collection, id);
+        data.record(collection, id, document);
+    }
 
-private void stamp(Change.PutStamped put, long time) {
-RawDocument document = RawDocument.of(put.at(time));
-prepared.onStamped(data.catalog(), put, document);
-record(put.collection(), put.id(), document);
-data.count(new Change.Count(put.collection(), DocumentSum.of(document), DocumentSum.NONE)); }
+    private void stamp(Change.PutStamped put, long time) {
+        RawDocument document = RawDocument.of(put.at(time));
+        prepared.onStamped(data.catalog(), put, document);
+        record(put.collection(), put.id(), document);
+        data.count(new Change.Count(put.collection(), DocumentSum.of(document), DocumentSum.NONE));
+    }
 
-private void redefine(CatalogChange change, long time) {
-if (change instanceof CatalogChange.DropIndex(var _, var index)) { stored.history().retain(index, time, batch); }
-else if (change instanceof CatalogChange.Drop(var ident)) { data.catalog().byIdent(ident).ifPresent(dropped -> {
-stored.history().retain(ident, time, batch);
-dropped.indexes().forEach(index -> stored.history().retain(index.ident(), time, batch)); }); }
-data.redefine(change.ident(), change); }
+    private void redefine(CatalogChange change, long time) {
+        if (change instanceof CatalogChange.DropIndex(var _, var index)) {
+            stored.history().retain(index, time, batch);
+        } else if (change instanceof CatalogChange.Drop(var ident)) {
+            data.catalog().byIdent(ident).ifPresent(dropped -> {
+                stored.history().retain(ident, time, batch);
+                dropped.indexes().forEach(index -> stored.history().retain(index.ident(), time, batch));
+            });
+        }
+        data.redefine(change.ident(), change);
+    }
 
-private void truncateOplog(long below) {
-batch.deleteRange(Family.OPLOG, OplogRow.key(0, 0), OplogRow.key(below, 0));
-batch.put(Family.META, MetaRows.oplogFromKey(), ByteBuffer.allocate(Long.BYTES).putLong(below).array());
-CommitIndex.truncate(batch, below);
-stored.referenced().truncate(below); }
+    private void truncateOplog(long below) {
+        batch.deleteRange(Family.OPLOG, OplogRow.key(0, 0), OplogRow.key(below, 0));
+        batch.put(
+                Family.META,
+                MetaRows.oplogFromKey(),
+                ByteBuffer.allocate(Long.BYTES).putLong(below).array());
+        CommitIndex.truncate(batch, below);
+        stored.referenced().truncate(below);
+    }
 
-private static Optional<RawDocument> document(List<Change> changes, int position) {
-return position < 0 ? Optional.empty() : Optional.of(((Change.PutRecord) changes.get(position)).document()); }
+    private static Optional<RawDocument> document(List<Change> changes, int position) {
+        return position < 0 ? Optional.empty() : Optional.of(((Change.PutRecord) changes.get(position)).document());
+    }
 
-/** Returns the {@code operationTime} of each entry. */
-List<Long> times() { return times; }
+    /** Returns the {@code operationTime} of each entry. */
+    List<Long> times() {
+        return times;
+    }
 
-List<Proposal> proposals() { return proposals; }
+    List<Proposal> proposals() {
+        return proposals;
+    }
 
-PreparedTracker prepared() { return prepared; }
+    PreparedTracker prepared() {
+        return prepared;
+    }
 
-long oplogBytes() { return oplogBytes; } }
+    long oplogBytes() {
+        return oplogBytes;
+    }
+}

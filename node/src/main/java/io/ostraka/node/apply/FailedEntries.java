@@ -94,7 +94,8 @@ final class FailedEntries {
             case Change.PutRecord put ->
                 "write to " + name(put.collection(), catalog) + ": "
                         + put.document().toBson().toJson();
-            case Change.PatchRecord patch -> "update in " + name(patch.collection(), catalog) + ": " + patch.id(); case Change.DeleteRecord delete -> "delete from " + name(delete.collection(), catalog) + ": " + delete.id();
+            case Change.PatchRecord patch -> "update in " + name(patch.collection(), catalog) + ": " + patch.id();
+            case Change.DeleteRecord delete -> "delete from " + name(delete.collection(), catalog) + ": " + delete.id();
             default -> change.toString();
         };
     }

@@ -1,19 +1,17 @@
 package io.ostraka.node.apply;
 
-import io.ostraka.core.format.DataFormat;
-import java.util.function.IntSupplier;
 import static java.util.Objects.requireNonNull;
 
 import io.ostraka.core.check.Check;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
-import io.ostraka.storage.JournalReader;
-import io.ostraka.storage.JournalWriter;
-import io.ostraka.storage.StorageFailure;
+import io.ostraka.storage.journal.JournalReader;
+import io.ostraka.storage.journal.JournalWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,14 +58,14 @@ final class LocalLog implements CommitLog {
     private List<LogEntry> entries = List.of();
     private @Nullable CompletableFuture<?> appending;
 
-    LocalLog(Engine engine, IntSupplier format) { this.engine = engine; this.format = format;
+    LocalLog(Engine engine, IntSupplier format) {
+        this.engine = engine;
+        this.format = format;
     }
 
-
-
     /** Applies the batches that a crash has left in the journal, and deletes it unless {@code verify} throws. */
-    static void recover(Engine engine,LogPosition applied, Consumer<List<LogEntry>> applier, Runnable verify) {
-        
+    static void recover(Engine engine, LogPosition applied, Consumer<List<LogEntry>> applier, Runnable verify) {
+
         boolean found = JournalReader.replay(engine, applied.index(), body -> {
             List<LogEntry> batch = EntryCodec.decode(body);
             Check.that(
@@ -74,7 +73,7 @@ final class LocalLog implements CommitLog {
                     "the journal belongs to this store");
             applier.accept(batch);
         });
-        
+
         verify.run();
         if (found) {
             JournalWriter.flushAndDelete(engine);
@@ -171,9 +170,16 @@ final class LocalLog implements CommitLog {
         requireNonNull(writer).append(entries.getFirst().position().index(), entries.size(), body);
     }
 
-
-
     @Override
-    public void close() { background.shutdown(); JournalWriter ended = writer; writer = null;
-if (ended != null) { ended.close(); if (!failed && engine.failure().isEmpty()) { JournalWriter.flushAndDelete(engine); } } }
+    public void close() {
+        background.shutdown();
+        JournalWriter ended = writer;
+        writer = null;
+        if (ended != null) {
+            ended.close();
+            if (!failed && engine.failure().isEmpty()) {
+                JournalWriter.flushAndDelete(engine);
+            }
+        }
+    }
 }

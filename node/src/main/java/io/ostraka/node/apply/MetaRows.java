@@ -1,10 +1,10 @@
 package io.ostraka.node.apply;
 
-import io.ostraka.storage.Batch;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.replication.LogPosition;
+import io.ostraka.storage.Batch;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
 import io.ostraka.storage.ReadView;
@@ -21,11 +21,14 @@ public final class MetaRows {
     private static final byte[] POSITION = {'p'};
 
     /** Ends the position. Earlier releases ignore it and drop it with their first write, which has no undo records. */
-private static final byte KEEPS_HISTORY = 1;
+    private static final byte KEEPS_HISTORY = 1;
 
-private MetaRows() {}
+    private MetaRows() {}
 
-static boolean keepsHistory(ReadView view) { byte[] stored = view.get(Family.META, POSITION); return stored == null || stored.length > 45; }
+    static boolean keepsHistory(ReadView view) {
+        byte[] stored = view.get(Family.META, POSITION);
+        return stored == null || stored.length > 45;
+    }
 
     /** The stored position and time, without the catalog. */
     record Position(LogPosition position, long time, int highestIdent) {
@@ -37,7 +40,8 @@ static boolean keepsHistory(ReadView view) { byte[] stored = view.get(Family.MET
                     .putLong(position.term())
                     .putLong(position.index())
                     .putLong(time)
-                    .putInt(highestIdent).put(KEEPS_HISTORY)
+                    .putInt(highestIdent)
+                    .put(KEEPS_HISTORY)
                     .array();
         }
 
@@ -52,9 +56,14 @@ static boolean keepsHistory(ReadView view) { byte[] stored = view.get(Family.MET
         }
     }
 
-    static void putPosition(Batch batch, AppliedState state) { batch.put(Family.META, POSITION, new Position(state.position(), state.time(), state.catalog().highestIdent()).encode()); }
+    static void putPosition(Batch batch, AppliedState state) {
+        batch.put(
+                Family.META,
+                POSITION,
+                new Position(state.position(), state.time(), state.catalog().highestIdent()).encode());
+    }
 
-static byte[] positionKey() {
+    static byte[] positionKey() {
         return POSITION;
     }
 

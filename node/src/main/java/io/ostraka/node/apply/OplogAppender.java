@@ -1,19 +1,14 @@
 package io.ostraka.node.apply;
 
-import java.util.NavigableMap;
-import java.util.TreeMap;import io.ostraka.node.legacy.ReferencedRecords;
-
-import static java.util.Objects.requireNonNull;
-
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.key.RecordId;
 import io.ostraka.node.change.Change;
-import io.ostraka.node.legacy.OplogReference;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.OplogRun;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Family;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -21,13 +16,12 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class OplogAppender {
 
-
-
     private final Batch batch;
     private final long term;
     private final long time;
     private @Nullable OplogRun run;
-    private int entries; private final NavigableMap<Integer, Integer> steps = new TreeMap<>();
+    private int entries;
+    private final NavigableMap<Integer, Integer> steps = new TreeMap<>();
     private long bytes;
 
     OplogAppender(Batch batch, long term, long time) {
@@ -51,13 +45,17 @@ final class OplogAppender {
         entries++;
     }
 
+    /** Starts the entries of a transaction's step. */
+    void startStep(int step) {
+        steps.put(entries, step);
+    }
 
-
-/** Starts the entries of a transaction's step. */
-void startStep(int step) { steps.put(entries, step); }
-
-/** Makes change streams report the entries at a commit time, if their steps are known. */
-void committedAt(long commitTime) { if (!steps.isEmpty()) { CommitIndex.add(batch, commitTime, time, steps, entries); } }
+    /** Makes change streams report the entries at a commit time, if their steps are known. */
+    void committedAt(long commitTime) {
+        if (!steps.isEmpty()) {
+            CommitIndex.add(batch, commitTime, time, steps, entries);
+        }
+    }
 
     /** Returns the size of the entries. */
     long finish() {

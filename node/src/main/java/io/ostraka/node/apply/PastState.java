@@ -1,55 +1,90 @@
 package io.ostraka.node.apply;
 
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Catalog;
-import io.ostraka.storage.RecordStore;
-import java.util.HashMap;
-import java.util.Objects;
-import java.util.List;
-import io.ostraka.storage.ReadView;
-import java.util.Map;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.storage.undo.UndoReader;
-import java.util.Set;
 import io.ostraka.storage.Family;
-import io.ostraka.core.key.RecordId;
-import io.ostraka.core.bson.RawDocument;
-import java.util.Optional;
-import org.jspecify.annotations.NullMarked;
 import io.ostraka.storage.Keys;
+import io.ostraka.storage.ReadView;
+import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.undo.UndoReader;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
 /** A member's data and catalog at a past cluster time, derived from a later snapshot and its undo records. */
 @NullMarked
 public record PastState(ReadView store, AppliedState state) {
-/** Session and two-phase commit records change with most writes, and are read only as they are now. */
-private static final Set<String> UNVERSIONED = Set.of("transactions", "transactionParts", "preparedTransactions", "preparedParts", "decidedTransactions", "transaction_coordinators");
+    /** Session and two-phase commit records change with most writes, and are read only as they are now. */
+    private static final Set<String> UNVERSIONED = Set.of(
+            "transactions",
+            "transactionParts",
+            "preparedTransactions",
+            "preparedParts",
+            "decidedTransactions",
+            "transaction_coordinators");
 
-public static boolean isVersioned(Namespace namespace) { return !namespace.database().equals("config") || !UNVERSIONED.contains(namespace.collection()); }
+    public static boolean isVersioned(Namespace namespace) {
+        return !namespace.database().equals("config") || !UNVERSIONED.contains(namespace.collection());
+    }
 
-/** Returns the state at a time before {@code now}, unless its history has expired. It lives as long as the snapshot. */
-public static Optional<PastState> of(ReadView snapshot, AppliedState now, long time) {
-return History.since(snapshot, time).map(undo -> {
-Catalog catalog = catalog(undo, now.catalog());
-List<PreparedTransaction> prepared = now.prepared().stream().filter(each -> Long.compareUnsigned(each.time(), time) <= 0).toList();
-return new PastState(undo.view(ident -> lastRecord(undo, catalog, ident)), new AppliedState(now.position(), time, catalog, prepared)); }); }
+    /** Returns the state at a time before {@code now}, unless its history has expired. It lives as long as the snapshot. */
+    public static Optional<PastState> of(ReadView snapshot, AppliedState now, long time) {
+        return History.since(snapshot, time).map(undo -> {
+            Catalog catalog = catalog(undo, now.catalog());
+            List<PreparedTransaction> prepared = now.prepared().stream()
+                    .filter(each -> Long.compareUnsigned(each.time(), time) <= 0)
+                    .toList();
+            return new PastState(
+                    undo.view(ident -> lastRecord(undo, catalog, ident)),
+                    new AppliedState(now.position(), time, catalog, prepared));
+        });
+    }
 
-/** Whether a record of an earlier time may have been written since. */
-public static boolean hasChanged(ReadView snapshot, long time, int collection, RecordId id) {
-return History.since(snapshot, time).map(undo -> undo.changed(Family.RECORDS, new RecordStore(collection).key(id))).orElse(true); }
+    /** Whether a record of an earlier time may have been written since. */
+    public static boolean hasChanged(ReadView snapshot, long time, int collection, RecordId id) {
+        return History.since(snapshot, time)
+                .map(undo -> undo.changed(Family.RECORDS, new RecordStore(collection).key(id)))
+                .orElse(true);
+    }
 
-/** Returns the earliest time that a snapshot at {@code now} can be read at. */
-public static long earliestTime(ReadView snapshot, long now) { return History.start(snapshot, now); }
+    /** Returns the earliest time that a snapshot at {@code now} can be read at. */
+    public static long earliestTime(ReadView snapshot, long now) {
+        return History.start(snapshot, now);
+    }
 
-private static Catalog catalog(UndoReader undo, Catalog now) {
-List<byte[]> changed = undo.changedKeys(Family.META, MetaRows.collectionKey(0), MetaRows.collectionKey(-1));
-if (changed.isEmpty()) { return now; }
-Map<Integer, CollectionEntry> entries = new HashMap<>();
-now.all().forEach(entry -> entries.put(entry.ident(), entry));
-for (byte[] key : changed) {
-byte[] stored = undo.get(Family.META, key);
-entries.compute(Keys.getInt(key, 1), (_, _) -> stored == null ? null : CollectionEntry.of(RawDocument.of(stored).toBson())); }
-return Catalog.of(entries.values(), now.highestIdent()); }
+    private static Catalog catalog(UndoReader undo, Catalog now) {
+        List<byte[]> changed = undo.changedKeys(Family.META, MetaRows.collectionKey(0), MetaRows.collectionKey(-1));
+        if (changed.isEmpty()) {
+            return now;
+        }
+        Map<Integer, CollectionEntry> entries = new HashMap<>();
+        now.all().forEach(entry -> entries.put(entry.ident(), entry));
+        for (byte[] key : changed) {
+            byte[] stored = undo.get(Family.META, key);
+            entries.compute(
+                    Keys.getInt(key, 1),
+                    (_, _) -> stored == null
+                            ? null
+                            : CollectionEntry.of(RawDocument.of(stored).toBson()));
+        }
+        return Catalog.of(entries.values(), now.highestIdent());
+    }
 
-/** Every proposal that writes a record also writes its collection's counters. */
-private static long lastRecord(UndoReader undo, Catalog catalog, int ident) {
-return catalog.byIdent(ident).or(() -> catalog.byIndex(ident)).map(entry -> MetaRows.totalsKey(entry.ident())).filter(key -> undo.changed(Family.META, key))
-.map(key -> Totals.lastRecord(Objects.requireNonNull(undo.get(Family.META, key))).orElseThrow()).orElse(UndoReader.UNCHANGED); } }
+    /** Every proposal that writes a record also writes its collection's counters. */
+    private static long lastRecord(UndoReader undo, Catalog catalog, int ident) {
+        return catalog.byIdent(ident)
+                .or(() -> catalog.byIndex(ident))
+                .map(entry -> MetaRows.totalsKey(entry.ident()))
+                .filter(key -> undo.changed(Family.META, key))
+                .map(key -> Totals.lastRecord(Objects.requireNonNull(undo.get(Family.META, key)))
+                        .orElseThrow())
+                .orElse(UndoReader.UNCHANGED);
+    }
+}

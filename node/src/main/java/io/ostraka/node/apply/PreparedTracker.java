@@ -1,11 +1,11 @@
 package io.ostraka.node.apply;
 
-import io.ostraka.node.change.Proposal;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.change.Change;
+import io.ostraka.node.change.Proposal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,18 +35,30 @@ final class PreparedTracker {
         }
     }
 
-/** Notes the outcome of a prepared transaction, if a proposal has one, and returns its commit time. */
-Optional<BsonTimestamp> decide(Catalog catalog, Proposal proposal) {
-if (!undecided.isEmpty()) { for (Change change : proposal.changes()) {
-if (change instanceof Change.PutRecord put && is(PreparedTransaction.OUTCOMES, catalog, put.collection())) { return decide(put.document()); } } }
-return Optional.empty(); }
+    /** Notes the outcome of a prepared transaction, if a proposal has one, and returns its commit time. */
+    Optional<BsonTimestamp> decide(Catalog catalog, Proposal proposal) {
+        if (!undecided.isEmpty()) {
+            for (Change change : proposal.changes()) {
+                if (change instanceof Change.PutRecord put
+                        && is(PreparedTransaction.OUTCOMES, catalog, put.collection())) {
+                    return decide(put.document());
+                }
+            }
+        }
+        return Optional.empty();
+    }
 
-private Optional<BsonTimestamp> decide(RawDocument outcome) {
-TransactionId id = TransactionId.parse(outcome.find("_id").document());
-Optional<BsonTimestamp> commitTime = BsonBoolean.TRUE.equals(outcome.get("committed")) ? Optional.of(outcome.find("time").value().asTimestamp()) : Optional.empty();
-undecided.stream().filter(each -> each.id().equals(id)).forEach(each -> notifications.add(() -> each.decided().complete(commitTime)));
-undecided = undecided.stream().filter(each -> !each.id().equals(id)).toList();
-return commitTime; }
+    private Optional<BsonTimestamp> decide(RawDocument outcome) {
+        TransactionId id = TransactionId.parse(outcome.find("_id").document());
+        Optional<BsonTimestamp> commitTime = BsonBoolean.TRUE.equals(outcome.get("committed"))
+                ? Optional.of(outcome.find("time").value().asTimestamp())
+                : Optional.empty();
+        undecided.stream()
+                .filter(each -> each.id().equals(id))
+                .forEach(each -> notifications.add(() -> each.decided().complete(commitTime)));
+        undecided = undecided.stream().filter(each -> !each.id().equals(id)).toList();
+        return commitTime;
+    }
 
     /** Wakes the waiting reads. Called when the batch is visible. */
     void publish() {

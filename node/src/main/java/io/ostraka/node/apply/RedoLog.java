@@ -3,7 +3,6 @@ package io.ostraka.node.apply;
 import io.ostraka.node.change.Change;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.storage.Batch;
-import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.ReadView;
 import io.ostraka.storage.Rows;
@@ -39,8 +38,6 @@ public final class RedoLog {
     private boolean disabled;
 
     private RedoLog() {}
-
-
 
     /** Returns the log's state in a snapshot. */
     public static RedoLog load(ReadView view) {

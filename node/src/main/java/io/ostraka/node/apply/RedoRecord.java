@@ -1,7 +1,6 @@
 package io.ostraka.node.apply;
 
 import io.ostraka.node.change.Proposal;
-import io.ostraka.node.change.Change;
 import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.replication.LogEntry;
 import java.io.DataInputStream;

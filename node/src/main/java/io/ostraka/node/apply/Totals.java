@@ -1,10 +1,10 @@
 package io.ostraka.node.apply;
 
-import java.util.OptionalLong;
-import io.ostraka.storage.Keys;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.change.DocumentSum;
+import io.ostraka.storage.Keys;
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 
 /**
  * The counters of one collection.
@@ -15,7 +15,8 @@ import java.nio.ByteBuffer;
 public record Totals(DocumentSum all, DocumentSum notOwned) {
     public static final Totals ZERO = new Totals(DocumentSum.NONE, DocumentSum.NONE);
 
-    private static final byte VERSION = 1; private static final int COUNTER_BYTES = 49;
+    private static final byte VERSION = 1;
+    private static final int COUNTER_BYTES = 49;
 
     Totals plus(Change.Count count) {
         return new Totals(all.plus(count.all()), notOwned.plus(count.unowned()));
@@ -52,9 +53,14 @@ public record Totals(DocumentSum all, DocumentSum notOwned) {
     }
 
     /** Returns the highest record number that a collection has had, unless an earlier release wrote the counters. */
-static OptionalLong lastRecord(byte[] stored) { return stored.length > COUNTER_BYTES ? OptionalLong.of(Keys.getLong(stored, COUNTER_BYTES)) : OptionalLong.empty(); }
+    static OptionalLong lastRecord(byte[] stored) {
+        return stored.length > COUNTER_BYTES
+                ? OptionalLong.of(Keys.getLong(stored, COUNTER_BYTES))
+                : OptionalLong.empty();
+    }
 
-byte[] encode(long lastRecord) { ByteBuffer buffer = ByteBuffer.allocate(COUNTER_BYTES + Long.BYTES).put(VERSION);
+    byte[] encode(long lastRecord) {
+        ByteBuffer buffer = ByteBuffer.allocate(COUNTER_BYTES + Long.BYTES).put(VERSION);
         put(buffer, all);
         put(buffer, notOwned);
         return buffer.putLong(lastRecord).array();

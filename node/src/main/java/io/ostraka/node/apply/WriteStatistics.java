@@ -1,41 +1,56 @@
 package io.ostraka.node.apply;
 
-import java.util.concurrent.ConcurrentHashMap;
-import io.ostraka.node.change.Change;
-import java.util.Map;
-import io.ostraka.node.catalog.Catalog;
-import io.ostraka.node.heat.KeySampler;
-import io.ostraka.node.change.Proposal;
-import org.jspecify.annotations.NullMarked;
 import io.ostraka.core.bson.RawCursor;
+import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.change.Change;
+import io.ostraka.node.change.Proposal;
+import io.ostraka.node.heat.KeySampler;
 import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.NullMarked;
+
 /** Observes applied proposals: samples their shard keys, and counts replicated writes and deleted bytes. Thread-safe. */
 @NullMarked
 public final class WriteStatistics {
-private final KeySampler keySampler = new KeySampler();
-private final RowCounters rowCounters = new RowCounters();
-private final Map<Integer, Long> deletedBytes = new ConcurrentHashMap<>();
+    private final KeySampler keySampler = new KeySampler();
+    private final RowCounters rowCounters = new RowCounters();
+    private final Map<Integer, Long> deletedBytes = new ConcurrentHashMap<>();
 
-void observe(Proposal proposal, Catalog catalog) {
-boolean secondary = rowCounters.isFollowing();
-int collection = -1;
-for (Change change : proposal.changes()) {
-switch (change) {
-case Change.PutRecord put -> collection = put.collection();
-case Change.PatchRecord patch -> collection = patch.collection(); case Change.DeleteRecord delete -> collection = delete.collection();
-case Change.DocumentRow row when secondary -> rowCounters.count(row.shared());
-case Change.DocumentRow row -> keySampler.written(catalog, collection, row.shared(), row.key());
-case Change.Row row when secondary -> rowCounters.count(row.header());
-case Change.Row row when row.header().find("o2") instanceof RawCursor key -> keySampler.written(catalog, collection, row.header(), key.document());
-case Change.Count count when count.all().bytes() < 0 -> deletedBytes.merge(count.collection(), -count.all().bytes(), Long::sum);
-default -> {} } } }
+    void observe(Proposal proposal, Catalog catalog) {
+        boolean secondary = rowCounters.isFollowing();
+        int collection = -1;
+        for (Change change : proposal.changes()) {
+            switch (change) {
+                case Change.PutRecord put -> collection = put.collection();
+                case Change.PatchRecord patch -> collection = patch.collection();
+                case Change.DeleteRecord delete -> collection = delete.collection();
+                case Change.DocumentRow row when secondary -> rowCounters.count(row.shared());
+                case Change.DocumentRow row -> keySampler.written(catalog, collection, row.shared(), row.key());
+                case Change.Row row when secondary -> rowCounters.count(row.header());
+                case Change.Row row
+                when row.header().find("o2") instanceof RawCursor key ->
+                    keySampler.written(catalog, collection, row.header(), key.document());
+                case Change.Count count
+                when count.all().bytes() < 0 ->
+                    deletedBytes.merge(count.collection(), -count.all().bytes(), Long::sum);
+                default -> {}
+            }
+        }
+    }
 
-public KeySampler keySampler() { return keySampler; }
+    public KeySampler keySampler() {
+        return keySampler;
+    }
 
-public RowCounters rowCounters() { return rowCounters; }
+    public RowCounters rowCounters() {
+        return rowCounters;
+    }
 
-/** Returns the bytes of documents deleted from each collection since the previous call, by ident. */
-public Map<Integer, Long> takeDeletedBytes() {
-Map<Integer, Long> taken = new HashMap<>();
-deletedBytes.keySet().forEach(ident -> taken.put(ident, deletedBytes.remove(ident)));
-return taken; } }
+    /** Returns the bytes of documents deleted from each collection since the previous call, by ident. */
+    public Map<Integer, Long> takeDeletedBytes() {
+        Map<Integer, Long> taken = new HashMap<>();
+        deletedBytes.keySet().forEach(ident -> taken.put(ident, deletedBytes.remove(ident)));
+        return taken;
+    }
+}

@@ -1,6 +1,5 @@
 package io.ostraka.node.catalog;
 
-import java.util.concurrent.ConcurrentHashMap;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.core.check.Check;
@@ -15,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** All collections of a member at one moment. Immutable. */
 public final class Catalog {
@@ -25,7 +25,8 @@ public final class Catalog {
 
     private final Map<Integer, CollectionEntry> byIdent;
     private final TreeMap<String, CollectionEntry> byName = new TreeMap<>();
-    private final int highestIdent; private final Map<Integer, CollectionEntry> byIndex = new ConcurrentHashMap<>();
+    private final int highestIdent;
+    private final Map<Integer, CollectionEntry> byIndex = new ConcurrentHashMap<>();
 
     private Catalog(Map<Integer, CollectionEntry> byIdent, int highestIdent) {
         this.byIdent = byIdent;
@@ -99,10 +100,16 @@ public final class Catalog {
     }
 
     /** Returns the collection that has the index with an ident. */
-public Optional<CollectionEntry> byIndex(int index) {
-return Optional.ofNullable(byIndex.computeIfAbsent(index, _ -> byIdent.values().stream().filter(entry -> entry.indexes().stream().anyMatch(each -> each.ident() == index)).findFirst().orElse(null))); }
+    public Optional<CollectionEntry> byIndex(int index) {
+        return Optional.ofNullable(byIndex.computeIfAbsent(
+                index,
+                _ -> byIdent.values().stream()
+                        .filter(entry -> entry.indexes().stream().anyMatch(each -> each.ident() == index))
+                        .findFirst()
+                        .orElse(null)));
+    }
 
-public Optional<CollectionEntry> byIdent(int ident) {
+    public Optional<CollectionEntry> byIdent(int ident) {
         return Optional.ofNullable(byIdent.get(ident));
     }
 

@@ -11,13 +11,15 @@ import org.bson.BsonString;
 
 /** One change of a Catalog. All but {@link Create} name a collection by its ident and change nothing if it is gone. */
 public sealed interface CatalogChange {
-/** Returns the collection's ident. */
-int ident();
+    /** Returns the collection's ident. */
+    int ident();
 
-
-    record Create(CollectionEntry entry) implements CatalogChange { @Override public int ident() { return entry.ident(); }
-
-}
+    record Create(CollectionEntry entry) implements CatalogChange {
+        @Override
+        public int ident() {
+            return entry.ident();
+        }
+    }
 
     /** Takes the collection away, its indexes and all their bytes. */
     record Drop(int ident) implements CatalogChange {}

@@ -5,7 +5,7 @@ import static io.ostraka.core.error.ErrorCode.GRAPH_CONTAINS_CYCLE;
 import static io.ostraka.core.error.ErrorCode.OPTION_NOT_SUPPORTED_ON_VIEW;
 import static io.ostraka.core.error.ErrorCode.VIEW_DEPTH_LIMIT_EXCEEDED;
 
-import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.request.read.AggregateRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.placement.Namespace;

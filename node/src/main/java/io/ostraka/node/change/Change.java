@@ -1,9 +1,8 @@
 package io.ostraka.node.change;
 
-import io.ostraka.core.check.Check;
 import io.ostraka.core.bson.BsonDelta;
-import java.util.zip.CRC32C;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.check.Check;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CatalogChange;
@@ -11,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.zip.CRC32C;
 
 /** One evaluated effect. */
 public sealed interface Change {
@@ -25,7 +25,7 @@ public sealed interface Change {
      *
      * @param collection the collection's ident
      * @param ownTime false before data format 6, where the time is that of the batch's last proposal
-*/
+     */
     record PutStamped(int collection, RecordId id, RawDocument document, boolean ownTime) implements Change {
         /** What is stored. */
         public byte[] at(long time) {
@@ -37,33 +37,43 @@ public sealed interface Change {
     }
 
     /**
- * Replaces a record by applying a {@link BsonDelta} to it. It stands for a {@link PutRecord} only in the log. Requires data
- * format 6.
- *
- * @param checksum the CRC32C of the result
- */
-@SuppressWarnings("ArrayRecordComponent")
-record PatchRecord(int collection, RecordId id, byte[] delta, int checksum) implements Change {
-/** Returns a put as a patch of the stored document, if that is much smaller. */
-public static Optional<PatchRecord> of(RawDocument stored, PutRecord put) { byte[] after = put.document().toByteArray();
-return BsonDelta.between(stored.toByteArray(), after).map(delta -> new PatchRecord(put.collection(), put.id(), delta, checksumOf(after))); }
+     * Replaces a record by applying a {@link BsonDelta} to it. It stands for a {@link PutRecord} only in the log. Requires data
+     * format 6.
+     *
+     * @param checksum the CRC32C of the result
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    record PatchRecord(int collection, RecordId id, byte[] delta, int checksum) implements Change {
+        /** Returns a put as a patch of the stored document, if that is much smaller. */
+        public static Optional<PatchRecord> of(RawDocument stored, PutRecord put) {
+            byte[] after = put.document().toByteArray();
+            return BsonDelta.between(stored.toByteArray(), after)
+                    .map(delta -> new PatchRecord(put.collection(), put.id(), delta, checksumOf(after)));
+        }
 
-public PutRecord applyTo(byte[] stored) { byte[] after = BsonDelta.apply(stored, delta);
-Check.that(checksumOf(after) == checksum, "a patch is applied to the document that it was made from");
-return new PutRecord(collection, id, RawDocument.of(after)); }
+        public PutRecord applyTo(byte[] stored) {
+            byte[] after = BsonDelta.apply(stored, delta);
+            Check.that(checksumOf(after) == checksum, "a patch is applied to the document that it was made from");
+            return new PutRecord(collection, id, RawDocument.of(after));
+        }
 
-private static int checksumOf(byte[] document) { CRC32C crc = new CRC32C(); crc.update(document); return (int) crc.getValue(); } }
+        private static int checksumOf(byte[] document) {
+            CRC32C crc = new CRC32C();
+            crc.update(document);
+            return (int) crc.getValue();
+        }
+    }
 
-record DeleteRecord(int collection, RecordId id) implements Change {}
+    record DeleteRecord(int collection, RecordId id) implements Change {}
 
-/** Adds an index entry. If {@code exact}, which requires data format 6, it is known not to exist. */
-record PutEntry(int index, KeyString key, RecordId id, boolean exact) implements Change {}
+    /** Adds an index entry. If {@code exact}, which requires data format 6, it is known not to exist. */
+    record PutEntry(int index, KeyString key, RecordId id, boolean exact) implements Change {}
 
-/** Removes an index entry. If {@code exact}, which requires data format 6, it exists with the key's type bits. */
-record DeleteEntry(int index, KeyString key, RecordId id, boolean exact) implements Change {}
+    /** Removes an index entry. If {@code exact}, which requires data format 6, it exists with the key's type bits. */
+    record DeleteEntry(int index, KeyString key, RecordId id, boolean exact) implements Change {}
 
-/** Gives the following oplog entries their position within a transaction across shards. Requires data format 6. */
-record EventStep(int step) implements Change {}
+    /** Gives the following oplog entries their position within a transaction across shards. Requires data format 6. */
+    record EventStep(int step) implements Change {}
 
     /**
      * Adds to a collection's counters.

@@ -192,6 +192,11 @@ public record OplogRow(
         return new OplogRow(time, number, term, header, source.optional(), source.optional());
     }
 
-/** Returns the storage key of an entry, or of the run that ends with it. */
-public static byte[] key(long time, int number) { return ByteBuffer.allocate(Long.BYTES + Integer.BYTES).putLong(time).putInt(number).array(); }
+    /** Returns the storage key of an entry, or of the run that ends with it. */
+    public static byte[] key(long time, int number) {
+        return ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
+                .putLong(time)
+                .putInt(number)
+                .array();
+    }
 }

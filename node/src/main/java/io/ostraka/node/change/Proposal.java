@@ -18,6 +18,13 @@ public record Proposal(long reading, List<Change> changes) {
         changes = List.copyOf(changes);
     }
 
-/** Whether its whole batch takes effect at one time, as a prepare or commit requires before data format 6. */
-public boolean stampsBatch() { for (Change change : changes) { if (change instanceof Change.PutStamped put && !put.ownTime()) { return true; } } return false; }
+    /** Whether its whole batch takes effect at one time, as a prepare or commit requires before data format 6. */
+    public boolean stampsBatch() {
+        for (Change change : changes) {
+            if (change instanceof Change.PutStamped put && !put.ownTime()) {
+                return true;
+            }
+        }
+        return false;
+    }
 }

@@ -24,7 +24,12 @@ public final class ProposalCodec {
     private static final byte PUT_STAMPED = 9;
     private static final byte REDO_LEASE = 10;
     private static final byte SHARED_HEADER = 11;
-    private static final byte DOCUMENT_ROW = 12; private static final byte PUT_EXACT_ENTRY = 13; private static final byte DELETE_EXACT_ENTRY = 14; private static final byte PUT_OWN_TIME = 15; private static final byte EVENT_STEP = 16; private static final byte PATCH_RECORD = 17;
+    private static final byte DOCUMENT_ROW = 12;
+    private static final byte PUT_EXACT_ENTRY = 13;
+    private static final byte DELETE_EXACT_ENTRY = 14;
+    private static final byte PUT_OWN_TIME = 15;
+    private static final byte EVENT_STEP = 16;
+    private static final byte PATCH_RECORD = 17;
 
     private ProposalCodec() {}
 
@@ -76,7 +81,8 @@ public final class ProposalCodec {
         for (Change change : changes) {
             size += switch (change) {
                 case Change.PutRecord put -> ProposalSink.bufferedBytes(put.document()) + 32;
-                case Change.PatchRecord patch -> patch.delta().length + 32; case Change.PutStamped put -> put.document().size() + 32;
+                case Change.PatchRecord patch -> patch.delta().length + 32;
+                case Change.PutStamped put -> put.document().size() + 32;
                 case Change.Row row ->
                     row.header().size() + row.before().map(RawDocument::size).orElse(0) + 16;
                 case Change.DocumentRow row ->
@@ -87,7 +93,8 @@ public final class ProposalCodec {
                 case Change.PutEntry put -> put.key().bytes().length + 24;
                 case Change.DeleteEntry delete -> delete.key().bytes().length + 24;
                 case Change.DeleteRecord _,
-                        Change.Count _, Change.EventStep _,
+                        Change.Count _,
+                        Change.EventStep _,
                         Change.OfCatalog _,
                         Change.TruncateOplog _,
                         Change.RedoLease _ -> 64;
@@ -104,7 +111,8 @@ public final class ProposalCodec {
                 sink.bytes(id.toByteArray());
                 sink.defer(document);
             }
-            case Change.PutStamped(var collection, var id, var document, var ownTime) -> { sink.raw(ownTime ? PUT_OWN_TIME : PUT_STAMPED);
+            case Change.PutStamped(var collection, var id, var document, var ownTime) -> {
+                sink.raw(ownTime ? PUT_OWN_TIME : PUT_STAMPED);
                 sink.number(collection);
                 sink.bytes(id.toByteArray());
                 sink.document(document);
@@ -122,7 +130,25 @@ public final class ProposalCodec {
                 sink.bytes(key.typeBits());
             }
             case Change.DeleteEntry(var index, var key, var id, var exact) -> {
-                sink.raw(exact ? DELETE_EXACT_ENTRY : DELETE_ENTRY); sink.number(index); sink.bytes(key.bytes()); sink.bytes(id.toByteArray()); if (exact) { sink.bytes(key.typeBits()); } } case Change.PatchRecord patch -> { sink.raw(PATCH_RECORD); sink.number(patch.collection()); sink.bytes(patch.id().toByteArray()); sink.bytes(patch.delta()); sink.signed(patch.checksum()); } case Change.EventStep(var step) -> { sink.raw(EVENT_STEP); sink.number(step); }
+                sink.raw(exact ? DELETE_EXACT_ENTRY : DELETE_ENTRY);
+                sink.number(index);
+                sink.bytes(key.bytes());
+                sink.bytes(id.toByteArray());
+                if (exact) {
+                    sink.bytes(key.typeBits());
+                }
+            }
+            case Change.PatchRecord patch -> {
+                sink.raw(PATCH_RECORD);
+                sink.number(patch.collection());
+                sink.bytes(patch.id().toByteArray());
+                sink.bytes(patch.delta());
+                sink.signed(patch.checksum());
+            }
+            case Change.EventStep(var step) -> {
+                sink.raw(EVENT_STEP);
+                sink.number(step);
+            }
             case Change.Count count -> {
                 sink.raw(COUNT);
                 sink.number(count.collection());
@@ -201,13 +227,20 @@ public final class ProposalCodec {
     private static Change change(byte tag, ProposalSource source, RawDocument shared) {
         return switch (tag) {
             case PUT_RECORD -> new Change.PutRecord(ident(source), id(source), source.document());
-            case PUT_STAMPED, PUT_OWN_TIME -> new Change.PutStamped(ident(source), id(source), source.document(), tag == PUT_OWN_TIME); case PATCH_RECORD -> new Change.PatchRecord(ident(source), id(source), source.bytes(), (int) source.signed()); case EVENT_STEP -> new Change.EventStep((int) source.number());
+            case PUT_STAMPED, PUT_OWN_TIME ->
+                new Change.PutStamped(ident(source), id(source), source.document(), tag == PUT_OWN_TIME);
+            case PATCH_RECORD ->
+                new Change.PatchRecord(ident(source), id(source), source.bytes(), (int) source.signed());
+            case EVENT_STEP -> new Change.EventStep((int) source.number());
             case DELETE_RECORD -> new Change.DeleteRecord(ident(source), id(source));
             case PUT_ENTRY, PUT_EXACT_ENTRY, DELETE_EXACT_ENTRY -> {
                 int index = ident(source);
                 byte[] key = source.bytes();
                 RecordId id = id(source);
-                KeyString typed = new KeyString(key, source.bytes()); yield tag == DELETE_EXACT_ENTRY ? new Change.DeleteEntry(index, typed, id, true) : new Change.PutEntry(index, typed, id, tag == PUT_EXACT_ENTRY);
+                KeyString typed = new KeyString(key, source.bytes());
+                yield tag == DELETE_EXACT_ENTRY
+                        ? new Change.DeleteEntry(index, typed, id, true)
+                        : new Change.PutEntry(index, typed, id, tag == PUT_EXACT_ENTRY);
             }
             case DELETE_ENTRY ->
                 new Change.DeleteEntry(ident(source), new KeyString(source.bytes(), new byte[0]), id(source), false);

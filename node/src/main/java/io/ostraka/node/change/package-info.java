@@ -53,5 +53,3 @@
  * document's size (4), then a run of one insert up to its document.
  */
 package io.ostraka.node.change;
-
-import java.util.zip.CRC32C;

@@ -1,7 +1,5 @@
 package io.ostraka.node.crud;
 
-import io.ostraka.node.prepared.ReadScope;
-import io.ostraka.node.prepared.PreparedReads;
 import static io.ostraka.core.error.ErrorCode.DUPLICATE_KEY;
 
 import io.ostraka.core.bson.RawDocument;
@@ -13,6 +11,8 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.WriteScope;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.prepared.PreparedReads;
+import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.session.StatementRecorder;
 import io.ostraka.node.transaction.Transaction;
 import io.ostraka.node.transaction.TransactionWriter;
@@ -92,7 +92,8 @@ public final class Editor {
             return new TransactionWriter(parts, transaction.get(), operation)
                     .one(namespace, first, edit, upsert, recorded.answer());
         }
-        awaitPrepared(namespace, selection, operation); try (PresentView present = recorded.session().present(parts.views())) {
+        awaitPrepared(namespace, selection, operation);
+        try (PresentView present = recorded.session().present(parts.views())) {
             return one(namespace, first, edit, upsert, recorded, present, operation);
         }
     }
@@ -183,7 +184,17 @@ public final class Editor {
     public List<EditOutcome> together(
             Namespace namespace, List<One> statements, StatementRecorder recorded, Operation operation) {
         startStatement(namespace, operation);
-        PreparedReads.await(parts.views(), PreparedReads.ANY_TIME, new ReadScope(namespace::equals, document -> statements.stream().anyMatch(each -> ReadScope.of(namespace, each.selection()).documents().test(document))), operation); try (PresentView present = recorded.session().present(parts.views())) {
+        PreparedReads.await(
+                parts.views(),
+                PreparedReads.ANY_TIME,
+                new ReadScope(
+                        namespace::equals,
+                        document -> statements.stream()
+                                .anyMatch(each -> ReadScope.of(namespace, each.selection())
+                                        .documents()
+                                        .test(document))),
+                operation);
+        try (PresentView present = recorded.session().present(parts.views())) {
             return new EditBatch(parts, namespace, recorded, present, operation).run(statements);
         }
     }
@@ -195,9 +206,11 @@ public final class Editor {
     }
 
     /** Locks alone would miss a document that matches only after a prepared transaction's write. */
-private void awaitPrepared(Namespace namespace, Selection selection, Operation operation) { PreparedReads.await(parts.views(), PreparedReads.ANY_TIME, ReadScope.of(namespace, selection), operation); }
+    private void awaitPrepared(Namespace namespace, Selection selection, Operation operation) {
+        PreparedReads.await(parts.views(), PreparedReads.ANY_TIME, ReadScope.of(namespace, selection), operation);
+    }
 
-private Optional<Row> first(Namespace namespace, Selection selection, View view, Operation operation) {
+    private Optional<Row> first(Namespace namespace, Selection selection, View view, Operation operation) {
         Optional<CollectionEntry> collection = view.find(namespace);
         parts.checkWrite(operation, namespace, collection);
         collection.ifPresent(CollectionEntry::checkIsCollection);
@@ -216,7 +229,8 @@ private Optional<Row> first(Namespace namespace, Selection selection, View view,
         Optional<Transaction> transaction = transactions.of(operation);
         if (transaction.isPresent()) {
             return new TransactionWriter(parts, transaction.get(), operation).many(namespace, selection, edit, within);
-        } awaitPrepared(namespace, selection, operation);
+        }
+        awaitPrepared(namespace, selection, operation);
         CatalogWatch watch = parts.views().watch(operation, () -> parts.guard().waits(operation, namespace));
         while (true) {
             operation.checkAlive();

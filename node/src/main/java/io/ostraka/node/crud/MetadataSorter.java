@@ -1,8 +1,8 @@
 package io.ostraka.node.crud;
 
-import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.log.LogEvent;
@@ -48,8 +48,6 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class MetadataSorter {
     private static final Logger LOG = LoggerFactory.getLogger(MetadataSorter.class);
-
-
 
     private static final BsonString DONE = new BsonString("timeSeriesMetadataSorted");
     private static final Duration THROTTLE = Duration.ofMillis(5);

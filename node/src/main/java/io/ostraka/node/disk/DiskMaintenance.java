@@ -1,19 +1,18 @@
 package io.ostraka.node.disk;
 
-import io.ostraka.node.apply.HistoryLimits;
-import java.util.function.Function;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.apply.HistoryLimits;
 import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.view.Views;
 import io.ostraka.replication.raft.RaftGroup;
-import io.ostraka.storage.DiskReserve;
 import io.ostraka.storage.Engine;
+import io.ostraka.storage.directory.DiskReserve;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -22,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -45,7 +45,8 @@ public final class DiskMaintenance implements AutoCloseable {
     private final ReplicaSet set;
     private final DiskReserve reserve;
     private final LongSupplier freeBytes;
-    private final Function<Boolean, HistoryLimits> history; private final Clock clock;
+    private final Function<Boolean, HistoryLimits> history;
+    private final Clock clock;
     private final SpaceReclaimer reclaimer;
     private final Scrubber scrubber;
     private final Operation operation;
@@ -62,7 +63,10 @@ public final class DiskMaintenance implements AutoCloseable {
             Views views,
             ReplicaSet set,
             DiskReserve reserve,
-            LongSupplier freeBytes, Function<Boolean, HistoryLimits> history, Clock clock) { this.history = history;
+            LongSupplier freeBytes,
+            Function<Boolean, HistoryLimits> history,
+            Clock clock) {
+        this.history = history;
         this.engine = engine;
         this.machine = machine;
         this.set = set;
@@ -119,7 +123,8 @@ public final class DiskMaintenance implements AutoCloseable {
             LogEvent.log(
                     LOG.atWarn(), 20_000_908, "Free disk space is below the reserve of {bytes} bytes", reserve.bytes());
         }
-        wasLow = low; engine.files().unlessFrozen(() -> machine.expireHistory(history.apply(low)));
+        wasLow = low;
+        engine.files().unlessFrozen(() -> machine.expireHistory(history.apply(low)));
         long start = clock.nanos();
         if (low) {
             engine.files().unlessFrozen(machine::trimJournal);

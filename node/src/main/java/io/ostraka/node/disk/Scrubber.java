@@ -5,7 +5,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.replication.ReplicatedState;
 import io.ostraka.replication.raft.RaftFiles;
 import io.ostraka.storage.StoreFiles;
-import io.ostraka.storage.TableFiles;
+import io.ostraka.storage.files.TableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

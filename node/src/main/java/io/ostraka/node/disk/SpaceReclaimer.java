@@ -1,7 +1,5 @@
 package io.ostraka.node.disk;
 
-import io.ostraka.node.change.OplogRow;
-import io.ostraka.storage.undo.UndoRecords;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
@@ -11,11 +9,13 @@ import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.undo.UndoRecords;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -59,7 +59,11 @@ final class SpaceReclaimer {
     /** The idents, or for the oplog the cluster times, from {@code from} up to {@code to}. */
     private record Range(Family family, long from, long to, boolean deleted) {
         byte[] key(long bound) {
-            return switch (family) { case OPLOG -> OplogRow.key(bound, 0); case UNDO -> UndoRecords.start(bound); default -> new RecordStore((int) bound).start(); };
+            return switch (family) {
+                case OPLOG -> OplogRow.key(bound, 0);
+                case UNDO -> UndoRecords.start(bound);
+                default -> new RecordStore((int) bound).start();
+            };
         }
     }
 
@@ -123,7 +127,8 @@ final class SpaceReclaimer {
                             .mapToInt(IndexEntry::ident),
                     catalog));
             dropped.add(new Range(Family.OPLOG, 0, view.oplogFrom(), true));
-            dropped.add(new Range(Family.UNDO, 0, view.historyStart(), true)); finished.retainAll(dropped);
+            dropped.add(new Range(Family.UNDO, 0, view.historyStart(), true));
+            finished.retainAll(dropped);
             for (Range range : dropped) {
                 if (!finished.contains(range) && isWorthwhile(range, gain)) {
                     add(range);
@@ -143,7 +148,6 @@ final class SpaceReclaimer {
                                             && addCollection(entry))
                                     .orElse(true));
         }
-        
     }
 
     /** Finds what the counts of deleted bytes miss: overwritten documents, and deletions before a restart. */
@@ -197,7 +201,14 @@ final class SpaceReclaimer {
     private List<Range> gaps(Family family, IntStream used, Catalog catalog) {
         List<Range> gaps = new ArrayList<>();
         int from = 1;
-        for (int ident : IntStream.concat(IntStream.concat(used, machine.retainedIdents().stream().mapToInt(Integer::intValue).filter(each -> each <= catalog.highestIdent())).sorted(), IntStream.of(catalog.highestIdent() + 1))
+        for (int ident : IntStream.concat(
+                        IntStream.concat(
+                                        used,
+                                        machine.retainedIdents().stream()
+                                                .mapToInt(Integer::intValue)
+                                                .filter(each -> each <= catalog.highestIdent()))
+                                .sorted(),
+                        IntStream.of(catalog.highestIdent() + 1))
                 .toArray()) {
             if (ident > from) {
                 gaps.add(new Range(family, from, ident, true));
@@ -210,7 +221,9 @@ final class SpaceReclaimer {
     private boolean isWorthwhile(Range range, double gain) {
         long size = size(range);
         return size >= MIN_BYTES
-                && (range.family() == Family.RECORDS || range.family() == Family.INDEX || size >= gain * size(new Range(range.family(), range.to(), -1, false)));
+                && (range.family() == Family.RECORDS
+                        || range.family() == Family.INDEX
+                        || size >= gain * size(new Range(range.family(), range.to(), -1, false)));
     }
 
     private long size(Range range) {

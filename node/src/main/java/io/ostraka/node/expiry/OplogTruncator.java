@@ -1,10 +1,8 @@
 package io.ostraka.node.expiry;
 
-import java.nio.file.Path;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
-import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.lock.LockSet;
@@ -12,6 +10,7 @@ import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.WriteParts;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -46,9 +45,11 @@ public final class OplogTruncator implements Runnable {
         }
 
         /** Returns the default size in a directory: 5% of the free space, between 512 MB and 50 GB. */
-public static int defaultMegabytes(Path directory) { return Math.clamp((directory.toFile().getUsableSpace() / 20) >> MEGABYTE, DEFAULT.megabytes(), 50 << 10); }
+        public static int defaultMegabytes(Path directory) {
+            return Math.clamp((directory.toFile().getUsableSpace() / 20) >> MEGABYTE, DEFAULT.megabytes(), 50 << 10);
+        }
 
-/** Returns the limits for an {@code --oplogSize}. */
+        /** Returns the limits for an {@code --oplogSize}. */
         public static Limits ofMegabytes(int megabytes) {
             return of((long) megabytes << MEGABYTE, 0);
         }
@@ -148,7 +149,8 @@ public static int defaultMegabytes(Path directory) { return Math.clamp((director
                 if (row.get().number() == 0) {
                     upTo = row.get().time();
                     // The cluster time can be far ahead after a wrong clock, and so can an entry from that clock.
-boolean young = Math.abs(now - row.get().header().wallMillis()) < bounds.retentionMillis(); if (bytes >= excess || young || Long.compareUnsigned(upTo, needed) >= 0) {
+                    boolean young = Math.abs(now - row.get().header().wallMillis()) < bounds.retentionMillis();
+                    if (bytes >= excess || young || Long.compareUnsigned(upTo, needed) >= 0) {
                         break;
                     }
                     proposals++;

@@ -3,7 +3,7 @@ package io.ostraka.node.heat;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
-import io.ostraka.command.request.KeySamplesRequest;
+import io.ostraka.command.request.cluster.KeySamplesRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.time.Clock;

@@ -1,11 +1,8 @@
 package io.ostraka.node.legacy;
 
-import io.ostraka.node.change.Change;
 import io.ostraka.node.change.OplogRun;
-
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class OplogReference {
 
-
     private static final byte VERSION = 4;
 
     /** The version, the collection's ident, the record's number and the document's size. */
@@ -25,8 +21,6 @@ public final class OplogReference {
     private static final int SIZE_OFFSET = HEADER_BYTES - Integer.BYTES;
 
     private OplogReference() {}
-
-
 
     public static boolean isOne(byte[] stored) {
         return stored[0] == VERSION;

@@ -1,27 +1,23 @@
 package io.ostraka.node.legacy;
 
-import io.ostraka.node.change.OplogRow;
-import java.util.function.IntPredicate;
-
 import static java.util.Objects.requireNonNull;
 
 import io.ostraka.core.key.RecordId;
-import io.ostraka.node.catalog.Catalog;
-import io.ostraka.node.change.Change;
+import io.ostraka.node.change.OplogRow;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
 import io.ostraka.storage.ReadView;
-import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.RecordStore;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -61,8 +57,6 @@ public final class ReferencedRecords {
         }
     }
 
-
-
     @SuppressWarnings("ArrayRecordComponent")
     private record Copy(Location location, byte[] oplogKey, byte[] entry) {}
 
@@ -94,14 +88,12 @@ public final class ReferencedRecords {
         return view.rows(Family.META, new byte[] {MARKER}, new byte[] {MARKER + 1});
     }
 
-
-
     private void cover(Location location) {
         spans.merge(location.ident, new Span(location.number, location.number), Span::union);
     }
 
     /** Must precede each put or deletion of a record. */
-    public void beforeWrite( int ident, RecordId id) {
+    public void beforeWrite(int ident, RecordId id) {
         Span span = spans.isEmpty() ? null : spans.get(ident);
         if (span == null || id.number() < span.first || id.number() > span.last) {
             return;
@@ -179,7 +171,6 @@ public final class ReferencedRecords {
             if (truncatedBelow != 0) {
                 release(batch, isKept);
             }
-            
         }
         truncatedBelow = 0;
     }
@@ -191,10 +182,8 @@ public final class ReferencedRecords {
                 Rows markers = markers(view)) {
             idents.forEach(ident -> releaseMarkers(batch, markers, ident));
         }
-        
-        idents.stream()
-                .filter(ident -> !isKept.test(ident))
-                .forEach(ident -> deleteUnreferenced(batch, ident));
+
+        idents.stream().filter(ident -> !isKept.test(ident)).forEach(ident -> deleteUnreferenced(batch, ident));
     }
 
     /** Records are numbered almost in the order of their entries, so this stops at the first marker still in use. */

@@ -1,10 +1,9 @@
 package io.ostraka.node.member;
 
-import io.ostraka.node.apply.HistoryLimits;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 
-import io.ostraka.command.request.Bypass;
+import io.ostraka.command.request.write.Bypass;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
@@ -13,8 +12,9 @@ import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.AppliedMark;
-import io.ostraka.node.apply.StateMachine;
+import io.ostraka.node.apply.HistoryLimits;
 import io.ostraka.node.apply.RowCounters;
+import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.backup.BackupCheckpoints;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.collection.TemporaryCollectionCleaner;
@@ -35,7 +35,6 @@ import io.ostraka.node.migration.MigrationWriter;
 import io.ostraka.node.migration.OrphanDeleter;
 import io.ostraka.node.migration.ReshardWriter;
 import io.ostraka.node.placement.PlacementGuard;
-import io.ostraka.node.prepared.PreparedReads;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.set.LeaderTasks;
 import io.ostraka.node.set.MemberDisks;
@@ -56,11 +55,11 @@ import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.SpillSpace;
 import io.ostraka.replication.Leadership;
-import io.ostraka.storage.DataFolder;
-import io.ostraka.storage.DiskReserve;
 import io.ostraka.storage.Engine;
-import io.ostraka.storage.SpillFolder;
-import io.ostraka.storage.Stamp;
+import io.ostraka.storage.directory.DataFolder;
+import io.ostraka.storage.directory.DiskReserve;
+import io.ostraka.storage.directory.SpillFolder;
+import io.ostraka.storage.directory.Stamp;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -146,7 +145,8 @@ public final class Member implements AutoCloseable {
                 folder.path(),
                 settings.address(),
                 engine,
-                machine, () -> folder.stamp().format(),
+                machine,
+                () -> folder.stamp().format(),
                 reserve,
                 views,
                 clock,
@@ -174,7 +174,16 @@ public final class Member implements AutoCloseable {
             upgradeFormat(internal("initialize", Deadline.never(settings.clock())));
         }
         stampFormat();
-        maintenance = new DiskMaintenance(engine, machine, views, set, reserve, folder::freeBytes, low -> HistoryLimits.of(owner.isPresent() ? 0 : parameters.historySeconds(), transactions.oldestSnapshot(), low), settings.clock());
+        maintenance = new DiskMaintenance(
+                engine,
+                machine,
+                views,
+                set,
+                reserve,
+                folder::freeBytes,
+                low -> HistoryLimits.of(
+                        owner.isPresent() ? 0 : parameters.historySeconds(), transactions.oldestSnapshot(), low),
+                settings.clock());
         fsyncLock = new FsyncLock(
                 engine.files(),
                 set,
@@ -259,7 +268,7 @@ public final class Member implements AutoCloseable {
      * Opens a member. A set of its own it leads when this returns.
      *
      * @param fresh the stamp of a folder that has none yet
-     * @throws io.ostraka.storage.FolderRefused if the folder is in use, of another format, or of something else
+     * @throws io.ostraka.storage.directory.FolderRefused if the folder is in use, of another format, or of something else
      */
     public static Member open(MemberSettings settings, java.util.function.Supplier<Stamp> fresh) {
         Member member = open(settings, fresh, Optional.empty());
@@ -327,7 +336,7 @@ public final class Member implements AutoCloseable {
     public void runMaintenance() {
         long now = settings.clock().nanos();
         transactions().expire(now);
-        
+
         backups.expire();
         int unused = engine.releaseIdleIterators();
         engine.files().unlessFrozen(() -> {
@@ -520,8 +529,6 @@ public final class Member implements AutoCloseable {
     public TransactionEnds transactionEnds() {
         return transactions.ends(parts);
     }
-
-
 
     /** Keeps the records of retryable writes. */
     public SessionWriter sessions() {

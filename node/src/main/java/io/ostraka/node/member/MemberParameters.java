@@ -1,7 +1,7 @@
 package io.ostraka.node.member;
 
-import io.ostraka.node.apply.HistoryLimits;
 import io.ostraka.command.admin.Parameters.Parameter;
+import io.ostraka.node.apply.HistoryLimits;
 import io.ostraka.node.expiry.TtlSchedule;
 import io.ostraka.query.run.QueryLimits;
 import java.time.Duration;
@@ -15,9 +15,12 @@ public final class MemberParameters {
 
     private final TtlSchedule expiry = new TtlSchedule(TtlSchedule.PAUSE);
     private volatile QueryLimits limits = QueryLimits.DEFAULT;
-    private volatile boolean diskUse = true; private volatile long historySeconds = HistoryLimits.DEFAULT_WINDOW_SECONDS;
+    private volatile boolean diskUse = true;
+    private volatile long historySeconds = HistoryLimits.DEFAULT_WINDOW_SECONDS;
 
-long historySeconds() { return historySeconds; }
+    long historySeconds() {
+        return historySeconds;
+    }
 
     TtlSchedule expiry() {
         return expiry;
@@ -38,7 +41,13 @@ long historySeconds() { return historySeconds; }
 
     /** As {@code getParameter} and {@code setParameter} know them. */
     public List<Parameter> table() {
-        return List.of( Parameter.number("minSnapshotHistoryWindowInSeconds", HistoryLimits.DEFAULT_WINDOW_SECONDS, 0, Integer.MAX_VALUE, seconds -> historySeconds = seconds),
+        return List.of(
+                Parameter.number(
+                        "minSnapshotHistoryWindowInSeconds",
+                        HistoryLimits.DEFAULT_WINDOW_SECONDS,
+                        0,
+                        Integer.MAX_VALUE,
+                        seconds -> historySeconds = seconds),
                 Parameter.flag("ttlMonitorEnabled", true, expiry::turn),
                 Parameter.number(
                         "ttlMonitorSleepSecs",

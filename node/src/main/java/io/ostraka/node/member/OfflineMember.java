@@ -1,18 +1,18 @@
 package io.ostraka.node.member;
 
-import io.ostraka.node.apply.HistoryLimits;
-import io.ostraka.core.format.DataFormat;
 import io.ostraka.command.transaction.CommitRequests;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.check.Check;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
-import io.ostraka.node.apply.StateMachine;
+import io.ostraka.node.apply.HistoryLimits;
 import io.ostraka.node.apply.RedoRecord;
+import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.Proposal;
@@ -36,10 +36,10 @@ import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.SpillSpace;
 import io.ostraka.replication.LocalGroup;
 import io.ostraka.replication.ReplicationLimits;
-import io.ostraka.storage.DataFolder;
-import io.ostraka.storage.DiskReserve;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.StorageResources;
+import io.ostraka.storage.directory.DataFolder;
+import io.ostraka.storage.directory.DiskReserve;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -67,7 +67,7 @@ public final class OfflineMember implements AutoCloseable {
         this.folder = folder;
         engine = folder.openStore(resources, false);
         try {
-            
+
             machine = StateMachine.open(engine, clock, folder.stamp().memberId());
             machine.startRestore();
         } catch (RuntimeException e) {

@@ -1,14 +1,14 @@
 package io.ostraka.node.placement;
 
-import io.ostraka.core.placement.Ownership;
-import org.bson.BsonTimestamp;
 import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.CollectionEntry;
 import java.util.Optional;
+import org.bson.BsonTimestamp;
 
 /**
  * Says whether an operation may run on this member, given the placement it was sent under. Asked on arrival, as a
@@ -47,9 +47,11 @@ public interface PlacementGuard {
     void checkImplicitCreate(Operation operation, Namespace namespace);
 
     /** Returns what this shard owned of a collection at a time according to the config servers, if it was tracked then. */
-default Optional<Ownership> ownershipAt(Operation operation, Namespace namespace, BsonTimestamp time) { return Optional.empty(); }
+    default Optional<Ownership> ownershipAt(Operation operation, Namespace namespace, BsonTimestamp time) {
+        return Optional.empty();
+    }
 
-/** The error of a write that found, under its locks, a document this shard does not own. */
+    /** The error of a write that found, under its locks, a document this shard does not own. */
     CommandException unowned(Operation operation, CollectionEntry collection);
 
     /**

@@ -23,7 +23,7 @@ import org.jspecify.annotations.NullMarked;
 public record PreparedRecord(View view, RawDocument document) {
     private static final int MAX_EXAMINED_BYTES = 1 << 20;
 
-public static PreparedRecord read(View view, PreparedTransaction transaction) {
+    public static PreparedRecord read(View view, PreparedTransaction transaction) {
         return new PreparedRecord(
                 view,
                 view.document(view.catalog().get(PreparedRows.PREPARED), transaction.record())
@@ -40,9 +40,11 @@ public static PreparedRecord read(View view, PreparedTransaction transaction) {
     }
 
     /** Whether the changes are too large to be examined by each operation on their collections. */
-boolean isLarge() { return document.find(PreparedRows.CHANGES).isNumber() || document.size() > MAX_EXAMINED_BYTES; }
+    boolean isLarge() {
+        return document.find(PreparedRows.CHANGES).isNumber() || document.size() > MAX_EXAMINED_BYTES;
+    }
 
-public List<Change> changes() {
+    public List<Change> changes() {
         return ProposalCodec.decode(bytes(PreparedRows.CHANGES)).changes();
     }
 

@@ -1,57 +1,85 @@
 package io.ostraka.node.prepared;
 
-import io.ostraka.query.filter.Filter;
-import org.jspecify.annotations.NullMarked;
-import io.ostraka.query.filter.FilterCompiler;
-import java.util.Optional;
-import java.util.function.Supplier;
-import io.ostraka.node.change.Change;
-import java.util.Objects;
-import io.ostraka.core.error.CommandException;
-import java.util.function.Predicate;
-import io.ostraka.node.view.Selection;
-import io.ostraka.node.view.View;
-import io.ostraka.query.run.RunContext;
-import io.ostraka.query.filter.TextFilters;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.query.filter.DocumentTest;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.core.placement.Namespace;
-import io.ostraka.core.key.RecordId;
+import io.ostraka.node.change.Change;
+import io.ostraka.node.view.Selection;
+import io.ostraka.node.view.View;
+import io.ostraka.query.filter.DocumentTest;
+import io.ostraka.query.filter.Filter;
+import io.ostraka.query.filter.FilterCompiler;
+import io.ostraka.query.filter.TextFilters;
+import io.ostraka.query.run.RunContext;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import io.ostraka.node.apply.PreparedTransaction;
+
 /** The documents that an operation's result depends on. It waits only for the prepared writes to those. */
 @NullMarked
 public record ReadScope(Predicate<Namespace> collections, Predicate<RawDocument> documents) {
-public static final ReadScope NOTHING = of(_ -> false);
+    public static final ReadScope NOTHING = of(_ -> false);
 
-public static ReadScope of(Predicate<Namespace> collections) { return new ReadScope(collections, _ -> true); }
+    public static ReadScope of(Predicate<Namespace> collections) {
+        return new ReadScope(collections, _ -> true);
+    }
 
-public static ReadScope of(Namespace namespace, Selection selection) {
-return new ReadScope(namespace::equals, document -> TextFilters.isIn(selection.query().filter()) || selection.test().test(document)); }
+    public static ReadScope of(Namespace namespace, Selection selection) {
+        return new ReadScope(
+                namespace::equals,
+                document -> TextFilters.isIn(selection.query().filter())
+                        || selection.test().test(document));
+    }
 
-/** Compiles the filter only if it meets a prepared write. */
-public static ReadScope of(Namespace namespace, Filter filter, Supplier<RunContext> context) {
-AtomicReference<@Nullable DocumentTest> compiled = new AtomicReference<>();
-return new ReadScope(namespace::equals, document -> TextFilters.isIn(filter) || Objects.requireNonNull(compiled.updateAndGet(known -> known != null ? known : FilterCompiler.compile(filter, context.get()))).test(document)); }
+    /** Compiles the filter only if it meets a prepared write. */
+    public static ReadScope of(Namespace namespace, Filter filter, Supplier<RunContext> context) {
+        AtomicReference<@Nullable DocumentTest> compiled = new AtomicReference<>();
+        return new ReadScope(
+                namespace::equals,
+                document -> TextFilters.isIn(filter)
+                        || Objects.requireNonNull(compiled.updateAndGet(
+                                        known -> known != null ? known : FilterCompiler.compile(filter, context.get())))
+                                .test(document));
+    }
 
-/** Whether a prepared transaction of a snapshot changes a document from or to one of this scope. */
-boolean meets(PreparedTransaction transaction, View snapshot) {
-if (!transaction.wroteAny(collections)) { return false; }
-PreparedRecord record = PreparedRecord.read(snapshot, transaction);
-return record.isLarge() || record.changes().stream().anyMatch(change -> switch (change) {
-case Change.PutRecord put -> meets(snapshot, put.collection(), put.id(), Optional.of(put.document()));
-case Change.DeleteRecord delete -> meets(snapshot, delete.collection(), delete.id(), Optional.empty());
-case Change.OfCatalog(CatalogChange.Create(var entry)) -> collections.test(entry.namespace());
-default -> false; }); }
+    /** Whether a prepared transaction of a snapshot changes a document from or to one of this scope. */
+    boolean meets(PreparedTransaction transaction, View snapshot) {
+        if (!transaction.wroteAny(collections)) {
+            return false;
+        }
+        PreparedRecord record = PreparedRecord.read(snapshot, transaction);
+        return record.isLarge()
+                || record.changes().stream().anyMatch(change -> switch (change) {
+                    case Change.PutRecord put ->
+                        meets(snapshot, put.collection(), put.id(), Optional.of(put.document()));
+                    case Change.DeleteRecord delete ->
+                        meets(snapshot, delete.collection(), delete.id(), Optional.empty());
+                    case Change.OfCatalog(CatalogChange.Create(var entry)) -> collections.test(entry.namespace());
+                    default -> false;
+                });
+    }
 
-private boolean meets(View snapshot, int ident, RecordId id, Optional<RawDocument> after) {
-CollectionEntry collection = snapshot.catalog().byIdent(ident).orElse(null);
-try {
-// A time series matches by a rewritten filter.
-return collection != null && collections.test(collection.namespace()) && (collection.isTimeSeries() || after.filter(documents).isPresent() || snapshot.document(collection, id).filter(documents).isPresent());
-} catch (CommandException e) {
-return true; // The operation fails only if it really reads that version.
-} } }
+    private boolean meets(View snapshot, int ident, RecordId id, Optional<RawDocument> after) {
+        CollectionEntry collection = snapshot.catalog().byIdent(ident).orElse(null);
+        try {
+            // A time series matches by a rewritten filter.
+            return collection != null
+                    && collections.test(collection.namespace())
+                    && (collection.isTimeSeries()
+                            || after.filter(documents).isPresent()
+                            || snapshot.document(collection, id)
+                                    .filter(documents)
+                                    .isPresent());
+        } catch (CommandException e) {
+            return true; // The operation fails only if it really reads that version.
+        }
+    }
+}

@@ -1,10 +1,9 @@
 package io.ostraka.node.set;
 
-import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.view.StoredFormat;
-import io.ostraka.storage.Stamp;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
@@ -20,8 +19,6 @@ import org.jspecify.annotations.NullMarked;
 public final class FormatVersion {
     /** The field in which a member reports the newest format it supports. Absent means format 1. */
     static final String SUPPORTED_FIELD = "maxFormat";
-
-
 
     private record Support(int version, Optional<String> limitedBy) {}
 
@@ -43,8 +40,10 @@ public final class FormatVersion {
         return version;
     }
 
-/** Reads no storage, so it may lag for a moment after an upgrade. */
-public int known() { return known; }
+    /** Reads no storage, so it may lag for a moment after an upgrade. */
+    public int known() {
+        return known;
+    }
 
     /** Enables the newest format. Fails with IncompatibleServerVersion unless every member confirms support for it. */
     public void upgrade(Operation operation) {
@@ -107,7 +106,6 @@ public int known() { return known; }
 
     /** Returns the newest format that a member's status reports. */
     public static int supportedBy(BsonDocument about) {
-        return about.getInt32(SUPPORTED_FIELD, new BsonInt32(DataFormat.FIRST))
-                .getValue();
+        return about.getInt32(SUPPORTED_FIELD, new BsonInt32(DataFormat.FIRST)).getValue();
     }
 }

@@ -1,13 +1,13 @@
 package io.ostraka.node.set;
 
-import io.ostraka.storage.Engine;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.file.Durable;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.ReplicatedState;
 import io.ostraka.replication.raft.LogReplay;
-import io.ostraka.storage.FolderRefused;
+import io.ostraka.storage.Engine;
+import io.ostraka.storage.directory.FolderRefused;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -46,7 +46,8 @@ final class MajorityLossRecovery {
                         + ": it must hold the member's only Raft log. Rename raft/ instead of copying it.");
             }
             if (incarnation.isPresent()) {
-                LogReplay.run(log.resolve(incarnation.get().toString()), incarnation.get(), state); engine.flush();
+                LogReplay.run(log.resolve(incarnation.get().toString()), incarnation.get(), state);
+                engine.flush();
             }
             LogEvent.log(
                     LOG.atWarn(),

@@ -1,13 +1,12 @@
 package io.ostraka.node.set;
 
-import java.util.function.IntSupplier;
-import io.ostraka.core.format.DataFormat;
 import static io.ostraka.core.error.ErrorCode.NOT_SECONDARY;
 import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 import static io.ostraka.core.error.ErrorCode.NOT_YET_INITIALIZED;
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Deadline;
@@ -27,10 +26,9 @@ import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.replication.ReplicaGroup;
 import io.ostraka.replication.ReplicationLimits;
 import io.ostraka.replication.raft.RaftGroup;
-import io.ostraka.storage.DiskReserve;
 import io.ostraka.storage.Engine;
-import io.ostraka.storage.FolderRefused;
-import io.ostraka.storage.Stamp;
+import io.ostraka.storage.directory.DiskReserve;
+import io.ostraka.storage.directory.FolderRefused;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -40,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bson.BsonBoolean;
@@ -68,7 +67,8 @@ public final class ReplicaSet {
             Path folder,
             Supplier<String> address,
             Engine engine,
-            StateMachine machine, IntSupplier stampedFormat,
+            StateMachine machine,
+            IntSupplier stampedFormat,
             DiskReserve reserve,
             Views views,
             HybridClock time,
@@ -117,7 +117,7 @@ public final class ReplicaSet {
         MemberCalls calls = new MemberCalls(parts.opening().client(), parts.clock());
         Optional<UUID> incarnation = RaftFolder.group(parts.folder());
         boolean empty = parts.machine().applied().index() == 0;
-        
+
         ReplicaGroup first;
         if (incarnation.isPresent()) {
             first = RaftGroup.reopen(settings(parts, calls), incarnation.get());
@@ -133,13 +133,17 @@ public final class ReplicaSet {
 
     /** Makes an empty member the only one of its replica set. It needs no Raft log until another member is added. */
     void startAlone() {
-        
+
         group.become(openAlone(parts));
     }
 
-    private static ReplicaGroup openAlone(Parts parts) { return parts.opening().alone().open(parts.name(), parts.machine().withLocalLog(parts.stampedFormat()), noOp(parts), parts.limits()); }
+    private static ReplicaGroup openAlone(Parts parts) {
+        return parts.opening()
+                .alone()
+                .open(parts.name(), parts.machine().withLocalLog(parts.stampedFormat()), noOp(parts), parts.limits());
+    }
 
-private static byte[] noOp(Parts parts) {
+    private static byte[] noOp(Parts parts) {
         return ProposalCodec.encode(Proposal.noOp(parts.time().reading().getValue()));
     }
 

@@ -16,7 +16,6 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
-import io.ostraka.storage.Engine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -353,7 +352,7 @@ public final class SetChanges {
         set.group().current().close();
         long term = set.term();
         set.parts().machine().withRaftLog().moveTo(RaftGroup.firstPosition(incarnation));
-        
+
         set.group()
                 .become(RaftGroup.createAfter(
                         term,

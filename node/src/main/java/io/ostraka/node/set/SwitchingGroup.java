@@ -38,9 +38,12 @@ public final class SwitchingGroup implements ReplicaGroup {
     }
 
     @Override
-    public CompletableFuture<Fate> propose(Leadership leadership, List<byte[]> proposals) { return propose(leadership, proposals, 0); }
+    public CompletableFuture<Fate> propose(Leadership leadership, List<byte[]> proposals) {
+        return propose(leadership, proposals, 0);
+    }
 
-@Override public CompletableFuture<Fate> propose(Leadership leadership, List<byte[]> proposals, long appliedBytes) {
+    @Override
+    public CompletableFuture<Fate> propose(Leadership leadership, List<byte[]> proposals, long appliedBytes) {
         return current.propose(leadership, proposals, appliedBytes);
     }
 

@@ -1,7 +1,5 @@
 package io.ostraka.node.transaction;
 
-import io.ostraka.node.change.Change;
-import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -11,7 +9,9 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.apply.PreparedTransaction;
+import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.change.Change;
 import io.ostraka.node.change.Proposal;
 import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.node.collection.CollectionWriter;
@@ -25,8 +25,8 @@ import io.ostraka.node.write.DocumentOwnership;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
-import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.RecordStore;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -70,9 +70,13 @@ public final class PreparedWriter {
         Term term = transaction.term();
         ChangeList changes = parts.changes();
         changes.carries(transaction.changes());
-for (Change change : transaction.changes().soFar()) {
-// A read at the commit time, which precedes the commit's application here, must know these flags.
-if (change instanceof Change.OfCatalog(CatalogChange.AddMultikey flags) && parts.views().catalog().byIdent(flags.ident()).isPresent()) { changes.catalog(flags); } }
+        for (Change change : transaction.changes().soFar()) {
+            // A read at the commit time, which precedes the commit's application here, must know these flags.
+            if (change instanceof Change.OfCatalog(CatalogChange.AddMultikey flags)
+                    && parts.views().catalog().byIdent(flags.ident()).isPresent()) {
+                changes.catalog(flags);
+            }
+        }
         RawDocument id = transaction.id().toRaw();
         RawBuilder record = new RawBuilder(2_048)
                 .put("_id", id)

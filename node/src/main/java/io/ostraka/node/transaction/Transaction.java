@@ -1,6 +1,5 @@
 package io.ostraka.node.transaction;
 
-import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.command.transaction.ParticipantOptions;
 import io.ostraka.command.transaction.ParticipantReply;
 import io.ostraka.command.transaction.TransactionId;
@@ -16,11 +15,11 @@ import io.ostraka.node.change.Change;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.prepared.PreparedReads;
+import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.LaidChanges;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.Term;
-import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.storage.Overlay;
 import java.util.ArrayList;
@@ -32,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -55,8 +53,8 @@ public final class Transaction {
      * The state that a transaction reads.
      *
      * @param commitsUpTo the latest commit time at which a transaction that is prepared in the view is visible
-*/
-public record Snapshot(View view, long time, long commitsUpTo) {}
+     */
+    public record Snapshot(View view, long time, long commitsUpTo) {}
 
     /** What a session remembers of its latest transaction. It outlives the transaction's data. */
     static final class Status {
@@ -167,11 +165,17 @@ public record Snapshot(View view, long time, long commitsUpTo) {}
         return view;
     }
 
-/** Returns the snapshot once the prepared transactions within a scope are decided. */
-View viewOf(ReadScope scope, Operation operation) {
-for (Iterator<PreparedTransaction> pending = undecided.iterator(); pending.hasNext(); ) {
-PreparedReads.resolve(view, pending.next(), commitsUpTo, scope, operation).ifPresent(committed -> { overlay(committed); pending.remove(); }); }
-return view; }
+    /** Returns the snapshot once the prepared transactions within a scope are decided. */
+    View viewOf(ReadScope scope, Operation operation) {
+        for (Iterator<PreparedTransaction> pending = undecided.iterator(); pending.hasNext(); ) {
+            PreparedReads.resolve(view, pending.next(), commitsUpTo, scope, operation)
+                    .ifPresent(committed -> {
+                        overlay(committed);
+                        pending.remove();
+                    });
+        }
+        return view;
+    }
 
     Status status() {
         return status;

@@ -1,6 +1,5 @@
 package io.ostraka.node.transaction;
 
-import io.ostraka.node.prepared.ReadScope;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION;
 import static io.ostraka.core.error.ErrorCode.UPDATED_TOO_LARGE;
@@ -20,6 +19,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.index.IndexWriter;
+import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.SnapshotPlacement;
 import io.ostraka.node.view.View;
@@ -32,12 +32,11 @@ import io.ostraka.node.write.NewDocument;
 import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.UniqueCheck;
 import io.ostraka.node.write.WriteError;
-import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.execute.Row;
-import io.ostraka.storage.KeyLookup;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.KeyLookup;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -161,9 +160,11 @@ public final class TransactionWriter {
         return collection;
     }
 
-    private Optional<CollectionEntry> found(Namespace namespace) { return found(namespace, new ReadScope(namespace::equals, _ -> false)); }
+    private Optional<CollectionEntry> found(Namespace namespace) {
+        return found(namespace, new ReadScope(namespace::equals, _ -> false));
+    }
 
-private Optional<CollectionEntry> found(Namespace namespace, ReadScope scope) {
+    private Optional<CollectionEntry> found(Namespace namespace, ReadScope scope) {
         if (OWN_DATABASES.contains(namespace.database())) {
             throw OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
                     "Cannot perform operations on the collections of '%s' in a transaction", namespace.database());
@@ -223,7 +224,7 @@ private Optional<CollectionEntry> found(Namespace namespace, ReadScope scope) {
     private void take(CollectionEntry collection, RecordId id, List<DocumentKeys> keys, List<DocumentKeys> before) {
         lockKeys(collection, keys);
         // A prepared transaction that held one of these keys has been decided by now.
-try (UniqueCheck unique = new UniqueCheck(transaction.viewOf(ReadScope.NOTHING, operation), collection)) {
+        try (UniqueCheck unique = new UniqueCheck(transaction.viewOf(ReadScope.NOTHING, operation), collection)) {
             unique.take(id, keys, before);
         }
         try (View now = parts.views().open()) {
@@ -242,9 +243,13 @@ try (UniqueCheck unique = new UniqueCheck(transaction.viewOf(ReadScope.NOTHING, 
         }
     }
 
-    private void lockKeys(CollectionEntry collection, List<DocumentKeys> keys) { if (!transaction.locks().tryKeys(UniqueCheck.toLock(keys))) { throw conflict(collection); } }
+    private void lockKeys(CollectionEntry collection, List<DocumentKeys> keys) {
+        if (!transaction.locks().tryKeys(UniqueCheck.toLock(keys))) {
+            throw conflict(collection);
+        }
+    }
 
-/** Whether a document that this transaction has not written holds a key now. */
+    /** Whether a document that this transaction has not written holds a key now. */
     private boolean isTaken(View now, CollectionEntry collection, IndexEntry index, KeyString key) {
         try (KeyLookup equal = now.lookup(index)) {
             for (boolean on = equal.first(key.bytes()); on; on = equal.next()) {
@@ -374,7 +379,8 @@ try (UniqueCheck unique = new UniqueCheck(transaction.viewOf(ReadScope.NOTHING, 
         }
         List<DocumentKeys> keysBefore = parts.indexer().keys(collection, before);
         // An insert of a key that this write frees must wait for the outcome.
-lockKeys(collection, keysBefore); after.ifPresent(document -> checkAfter(collection, id, before, document, many));
+        lockKeys(collection, keysBefore);
+        after.ifPresent(document -> checkAfter(collection, id, before, document, many));
         if (after.isEmpty() || relocates(collection, after.get())) {
             after.ifPresent(transaction::relocate);
             transaction.changes().delete(collection, id, before, keysBefore, true);
@@ -391,7 +397,8 @@ lockKeys(collection, keysBefore); after.ifPresent(document -> checkAfter(collect
     }
 
     /** Checks, under the document's lock, that it has not changed since the snapshot. */
-    private void checkUnchanged(CollectionEntry collection, RecordId id) { try (View now = parts.views().open()) {
+    private void checkUnchanged(CollectionEntry collection, RecordId id) {
+        try (View now = parts.views().open()) {
             if (now.hasChangedSince(transaction.snapshotTime(), collection, id)) {
                 throw conflict(collection);
             }

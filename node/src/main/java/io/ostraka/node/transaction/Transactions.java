@@ -1,16 +1,15 @@
 package io.ostraka.node.transaction;
 
-import io.ostraka.command.transaction.ParticipantOptions;
-import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.command.dispatch.RetryLabels;
+import io.ostraka.command.transaction.ParticipantOptions;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
-import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.transaction.Transaction.State;
 import io.ostraka.node.view.View;
@@ -23,7 +22,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
@@ -125,7 +123,8 @@ public final class Transactions {
             }
             Transaction transaction = first ? start(parts, term, id, statement) : resume(sessions, id);
             running.put(operation.id(), new Running(operation, transaction));
-            transaction.changes().atStep(ParticipantOptions.step(operation)); int changesBefore = transaction.changes().soFar().size();
+            transaction.changes().atStep(ParticipantOptions.step(operation));
+            int changesBefore = transaction.changes().soFar().size();
             boolean continues = false;
             try {
                 RawDocument reply = statement.body().get();
@@ -336,11 +335,18 @@ public final class Transactions {
     }
 
     /** Returns the snapshot time of the oldest open transaction, or -1. */
-public long oldestSnapshot() { return open.values().stream().map(Transaction::snapshotTime).min(Long::compareUnsigned).orElse(-1L); }
+    public long oldestSnapshot() {
+        return open.values().stream()
+                .map(Transaction::snapshotTime)
+                .min(Long::compareUnsigned)
+                .orElse(-1L);
+    }
 
-public int openCount() { return open.size(); }
+    public int openCount() {
+        return open.size();
+    }
 
-TransactionCounters counters() {
+    TransactionCounters counters() {
         return counters;
     }
 

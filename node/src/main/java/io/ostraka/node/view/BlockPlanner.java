@@ -10,8 +10,8 @@ import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.storage.BlockVersion;
-import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.RecordStore;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 

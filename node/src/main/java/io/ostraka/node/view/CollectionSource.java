@@ -11,8 +11,8 @@ import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.query.plan.PlannedIndex;
 import io.ostraka.storage.RecordScan;
-import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.RecordStore;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -132,9 +132,9 @@ public final class CollectionSource implements TailedSource {
     @Override
     public Walk<Stored> recordsAfter(Optional<RecordId> last) {
         RecordScan scan = new RecordScan(
-                        view.store(),
-                        new RecordStore(collection.ident()),
-                        last.map(RecordId::number).orElse(0L));
+                view.store(),
+                new RecordStore(collection.ident()),
+                last.map(RecordId::number).orElse(0L));
         return new Walk<>() {
             @Override
             public Stored next() {

@@ -3,8 +3,8 @@ package io.ostraka.node.view;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.change.Change;
 import io.ostraka.storage.Family;
-import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Overlay;
+import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.RecordStore;
 import java.util.List;
 
@@ -30,9 +30,11 @@ public final class LaidChanges {
                 case Change.DeleteEntry(var index, var key, var id, var _) ->
                     overlay.delete(Family.INDEX, new IndexStore(index).key(key.bytes(), id));
                 case Change.OfCatalog(var inner) -> after = after.with(inner);
-                case Change.PatchRecord _ -> throw new IllegalStateException("only the log has patches"); case Change.PutStamped _ ->
+                case Change.PatchRecord _ -> throw new IllegalStateException("only the log has patches");
+                case Change.PutStamped _ ->
                     throw new IllegalStateException("only the server's own records get the time of their proposal");
-                case Change.Count _, Change.EventStep _,
+                case Change.Count _,
+                        Change.EventStep _,
                         Change.Row _,
                         Change.DocumentRow _,
                         Change.TruncateOplog _,

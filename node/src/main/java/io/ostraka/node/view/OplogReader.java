@@ -1,9 +1,8 @@
 package io.ostraka.node.view;
 
-import io.ostraka.node.apply.StateMachine;
-import io.ostraka.node.legacy.OplogReference;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.OplogRun;
+import io.ostraka.node.legacy.OplogReference;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
 import io.ostraka.storage.ReadView;

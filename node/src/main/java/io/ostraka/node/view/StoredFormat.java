@@ -6,7 +6,6 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.storage.Stamp;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;

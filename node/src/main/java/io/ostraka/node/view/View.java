@@ -1,12 +1,12 @@
 package io.ostraka.node.view;
 
-import io.ostraka.node.apply.CommitIndex;
-import io.ostraka.node.apply.PastState;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.AppliedState;
+import io.ostraka.node.apply.CommitIndex;
 import io.ostraka.node.apply.MetaRows;
+import io.ostraka.node.apply.PastState;
 import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.Catalog;
@@ -17,12 +17,12 @@ import io.ostraka.node.change.Change;
 import io.ostraka.node.heat.KeySampler;
 import io.ostraka.query.plan.PlanCache;
 import io.ostraka.replication.LogPosition;
-import io.ostraka.storage.IndexStore;
-import io.ostraka.storage.KeyLookup;
 import io.ostraka.storage.Overlay;
 import io.ostraka.storage.ReadView;
-import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.IndexStore;
+import io.ostraka.storage.KeyLookup;
+import io.ostraka.storage.RecordStore;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,15 +61,24 @@ public final class View implements AutoCloseable {
     }
 
     /** Returns the state at a time, which takes this one's place, unless its history has expired. */
-Optional<View> at(long time) { return Long.compareUnsigned(time, time()) >= 0 ? Optional.of(this) : PastState.of(store, state, time).map(past -> new View(past.store(), past.state(), learned, shown, closing)); }
+    Optional<View> at(long time) {
+        return Long.compareUnsigned(time, time()) >= 0
+                ? Optional.of(this)
+                : PastState.of(store, state, time)
+                        .map(past -> new View(past.store(), past.state(), learned, shown, closing));
+    }
 
-/** Returns the earliest time that can be read. */
-public long historyStart() { return PastState.earliestTime(store, time()); }
+    /** Returns the earliest time that can be read. */
+    public long historyStart() {
+        return PastState.earliestTime(store, time());
+    }
 
-/** Whether a record that existed at a time may have been written since. */
-public boolean hasChangedSince(long time, ReadableCollection collection, RecordId id) { return Long.compareUnsigned(time, time()) < 0 && PastState.hasChanged(store, time, collection.ident(), id); }
+    /** Whether a record that existed at a time may have been written since. */
+    public boolean hasChangedSince(long time, ReadableCollection collection, RecordId id) {
+        return Long.compareUnsigned(time, time()) < 0 && PastState.hasChanged(store, time, collection.ident(), id);
+    }
 
-/** The transactions that are prepared and undecided in this snapshot. */
+    /** The transactions that are prepared and undecided in this snapshot. */
     public List<PreparedTransaction> prepared() {
         return state.prepared();
     }
@@ -115,9 +124,11 @@ public boolean hasChangedSince(long time, ReadableCollection collection, RecordI
     }
 
     /** Whether the counters match the documents. They include a prepared transaction only from when it was applied. */
-public boolean hasExactTotals() { return !CommitIndex.appliedLate(store, time()); }
+    public boolean hasExactTotals() {
+        return !CommitIndex.appliedLate(store, time());
+    }
 
-/** The counters of a collection. */
+    /** The counters of a collection. */
     public Totals totals(ReadableCollection collection) {
         return shown(collection)
                 .map(each -> each.totals(this))

@@ -3,9 +3,9 @@ package io.ostraka.node.view;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.AppliedState;
-import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.apply.Progress;
+import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.heat.KeySampler;
@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Opens Views on a member's store. Safe for many threads. */
 public final class Views {
@@ -132,19 +131,27 @@ public final class Views {
         }
     }
 
-
-
     /** The transactions that are prepared and undecided now. */
     public List<PreparedTransaction> prepared() {
         return machine.state().prepared();
     }
 
-/**
- * Opens the state at a time, unless its history has expired. No write may still be applied at or before that time, except
- * those of the result's prepared transactions. The caller closes it.
- */
-public Optional<View> at(long time) { View now = open(); Optional<View> past = Optional.empty();
-try { past = now.at(time); return past; } finally { if (past.isEmpty()) { now.close(); } } }
+    /**
+     * Opens the state at a time, unless its history has expired. No write may still be applied at or before that time, except
+     * those of the result's prepared transactions. The caller closes it.
+     */
+    public Optional<View> at(long time) {
+        View now = open();
+        Optional<View> past = Optional.empty();
+        try {
+            past = now.at(time);
+            return past;
+        } finally {
+            if (past.isEmpty()) {
+                now.close();
+            }
+        }
+    }
 
     public KeySampler keySampler() {
         return learned.keys();

@@ -38,7 +38,8 @@ final class ChangeEvents {
 
     private final int step;
 
-ChangeEvents(ChangeStreamRequest spec, int step) { this.step = step;
+    ChangeEvents(ChangeStreamRequest spec, int step) {
+        this.step = step;
         this.spec = spec;
     }
 

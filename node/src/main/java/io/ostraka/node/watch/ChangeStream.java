@@ -1,7 +1,5 @@
 package io.ostraka.node.watch;
 
-import io.ostraka.node.prepared.ReadScope;
-import io.ostraka.node.prepared.PreparedReads;
 import static io.ostraka.core.error.ErrorCode.CHANGE_STREAM_HISTORY_LOST;
 import static io.ostraka.core.error.ErrorCode.INVALID_RESUME_TOKEN;
 
@@ -16,8 +14,8 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.change.OplogRow;
-import io.ostraka.node.view.OplogReader;
+import io.ostraka.node.prepared.PreparedReads;
+import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import java.util.ArrayDeque;
@@ -67,7 +65,11 @@ public final class ChangeStream implements OpenCursor {
      *     InvalidResumeToken if it is to begin at an event of another stream
      */
     public static ChangeStream open(
-            Views views, ChangeStreamRequest request, Function<RawDocument, List<RawDocument>> rest, Operation operation) { try (View view = views.open()) {
+            Views views,
+            ChangeStreamRequest request,
+            Function<RawDocument, List<RawDocument>> rest,
+            Operation operation) {
+        try (View view = views.open()) {
             request.collection().ifPresent(name -> {
                 Namespace namespace = new Namespace(request.database().orElseThrow(), name);
                 view.find(namespace).ifPresent(CollectionEntry::checkIsCollection);
@@ -84,8 +86,8 @@ public final class ChangeStream implements OpenCursor {
             }
             ChangeStream stream = new ChangeStream(views, request, rest, start);
             stream.checkKept(view);
-// A read that follows must see each transaction whose events precede the stream.
-PreparedReads.await(views, start.time(), ReadScope.of(request::concerns), operation);
+            // A read that follows must see each transaction whose events precede the stream.
+            PreparedReads.await(views, start.time(), ReadScope.of(request::concerns), operation);
             return stream;
         }
     }
@@ -102,10 +104,11 @@ PreparedReads.await(views, start.time(), ReadScope.of(request::concerns), operat
         shown = start;
         reached = start;
         position = switch (start.kind()) {
-// The entry is read again, because another event or more fragments may follow from it.
-case EVENT -> new EventLog.Position(start.time(), start.step(), start.row());
-case INVALIDATE -> new EventLog.Position(start.time(), start.step(), start.row() + 1);
-case HIGH_WATER -> new EventLog.Position(start.time() + 1, 0, 0); };
+            // The entry is read again, because another event or more fragments may follow from it.
+            case EVENT -> new EventLog.Position(start.time(), start.step(), start.row());
+            case INVALIDATE -> new EventLog.Position(start.time(), start.step(), start.row() + 1);
+            case HIGH_WATER -> new EventLog.Position(start.time() + 1, 0, 0);
+        };
     }
 
     @Override
@@ -158,22 +161,44 @@ case HIGH_WATER -> new EventLog.Position(start.time() + 1, 0, 0); };
         return ended || batch.isFull();
     }
 
-/** Reads the next events, and returns the time of the snapshot that it has examined. */
-private long read(Operation operation) {
-if (failed.isPresent()) { return position.time(); }
-try (View view = views.open(); EventLog log = new EventLog(view, position, finalTime(view))) {
-checkKept(view);
-for (EventLog.Entry entry = log.next(); entry != null; entry = log.next()) {
-operation.checkAlive();
-try { show(entry, view); } catch (CommandException error) { failed = Optional.of(error); return view.time(); }
-position = entry.following();
-if (pending.size() >= AHEAD_EVENTS || pendingBytes >= AHEAD_BYTES || ended) { return view.time(); } }
-long end = finalTime(view);
-if (Long.compareUnsigned(end, position.time()) >= 0) { position = new EventLog.Position(end + 1, 0, 0); pending.add(new Pending(Optional.empty(), ResumeToken.highWater(end))); }
-return view.time(); } }
+    /** Reads the next events, and returns the time of the snapshot that it has examined. */
+    private long read(Operation operation) {
+        if (failed.isPresent()) {
+            return position.time();
+        }
+        try (View view = views.open();
+                EventLog log = new EventLog(view, position, finalTime(view))) {
+            checkKept(view);
+            for (EventLog.Entry entry = log.next(); entry != null; entry = log.next()) {
+                operation.checkAlive();
+                try {
+                    show(entry, view);
+                } catch (CommandException error) {
+                    failed = Optional.of(error);
+                    return view.time();
+                }
+                position = entry.following();
+                if (pending.size() >= AHEAD_EVENTS || pendingBytes >= AHEAD_BYTES || ended) {
+                    return view.time();
+                }
+            }
+            long end = finalTime(view);
+            if (Long.compareUnsigned(end, position.time()) >= 0) {
+                position = new EventLog.Position(end + 1, 0, 0);
+                pending.add(new Pending(Optional.empty(), ResumeToken.highWater(end)));
+            }
+            return view.time();
+        }
+    }
 
-/** Returns the time up to which no event can be added. A prepared transaction can commit at its prepare time. */
-private long finalTime(View view) { return view.prepared().stream().filter(each -> each.wroteAny(request::concerns)).map(each -> each.time() - 1).min(Long::compareUnsigned).orElse(view.time()); }
+    /** Returns the time up to which no event can be added. A prepared transaction can commit at its prepare time. */
+    private long finalTime(View view) {
+        return view.prepared().stream()
+                .filter(each -> each.wroteAny(request::concerns))
+                .map(each -> each.time() - 1)
+                .min(Long::compareUnsigned)
+                .orElse(view.time());
+    }
 
     private void checkKept(View view) {
         if (Long.compareUnsigned(position.time(), view.oplogFrom()) < 0) {

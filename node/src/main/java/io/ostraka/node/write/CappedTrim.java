@@ -8,8 +8,8 @@ import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.View;
-import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.RecordStore;
 import java.util.Optional;
 
 /**

@@ -1,11 +1,11 @@
 package io.ostraka.node.write;
 
-import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.check.Check;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Effect;
@@ -37,17 +37,17 @@ import org.bson.BsonDocument;
 public final class ChangeList {
     private static final int MIN_PATCHED_BYTES = 4 << 10;
 
-private final List<Change> changes = new ArrayList<>();
+    private final List<Change> changes = new ArrayList<>();
 
-/** What the log gets instead of the changes at these positions. */
-private final Map<Integer, Change.PatchRecord> patches = new HashMap<>();
-
+    /** What the log gets instead of the changes at these positions. */
+    private final Map<Integer, Change.PatchRecord> patches = new HashMap<>();
 
     private final Map<Integer, Change.Count> counts = new LinkedHashMap<>();
     private final Set<CatalogChange.AddMultikey> multikeys = new HashSet<>();
     private final Effects effects = new Effects();
     private final long wallMillis;
-    private final boolean moved; private final boolean versioned;
+    private final boolean moved;
+    private final boolean versioned;
     private final Optional<SharedHeaders> headers;
     private Optional<OplogRow.Statement> statement = Optional.empty();
     private boolean replaces;
@@ -57,7 +57,9 @@ private final Map<Integer, Change.PatchRecord> patches = new HashMap<>();
     private long bytes;
     private int records;
     private Optional<ProposalCodec.Draft> draft = Optional.empty();
-    private int drafted; private int pendingStep; private boolean ofTransaction;
+    private int drafted;
+    private int pendingStep;
+    private boolean ofTransaction;
     private boolean addsUserData;
     private boolean addsMetadata;
     private boolean ofServer;
@@ -67,7 +69,11 @@ private final Map<Integer, Change.PatchRecord> patches = new HashMap<>();
      * @param moved whether the mover writes: its rows are marked
      * @param format the data format version that may be written
      */
-    public ChangeList(long wallMillis, boolean moved, int format) { versioned = DataFormat.VERSIONED_PROPOSALS.isAllowedIn(format); headers = DataFormat.OPLOG_RUNS.isAllowedIn(format) ? Optional.of(new SharedHeaders(wallMillis, moved)) : Optional.empty();
+    public ChangeList(long wallMillis, boolean moved, int format) {
+        versioned = DataFormat.VERSIONED_PROPOSALS.isAllowedIn(format);
+        headers = DataFormat.OPLOG_RUNS.isAllowedIn(format)
+                ? Optional.of(new SharedHeaders(wallMillis, moved))
+                : Optional.empty();
         this.wallMillis = wallMillis;
         this.moved = moved;
     }
@@ -97,13 +103,20 @@ private final Map<Integer, Change.PatchRecord> patches = new HashMap<>();
     }
 
     /** Returns the size with whole documents if the log gets patches instead, and otherwise 0. */
-long patchedBytes() { return patches.isEmpty() ? 0 : bytes; }
+    long patchedBytes() {
+        return patches.isEmpty() ? 0 : bytes;
+    }
 
-/** Throws TransactionTooLarge if a transaction may not modify this many bytes. */
-public void checkTransaction(long size) { long limit = versioned ? WriteLimits.TRANSACTION_BYTES : WriteLimits.MIN_TRANSACTION_BYTES;
-if (size > limit) { throw ErrorCode.TRANSACTION_TOO_LARGE.because("The transaction modifies more than %d MB. Split it into smaller transactions.", limit >> 20); } }
+    /** Throws TransactionTooLarge if a transaction may not modify this many bytes. */
+    public void checkTransaction(long size) {
+        long limit = versioned ? WriteLimits.TRANSACTION_BYTES : WriteLimits.MIN_TRANSACTION_BYTES;
+        if (size > limit) {
+            throw ErrorCode.TRANSACTION_TOO_LARGE.because(
+                    "The transaction modifies more than %d MB. Split it into smaller transactions.", limit >> 20);
+        }
+    }
 
-/** Whether the disk reserve applies. Deletions, and the server's own records that they need, may use the reserve. */
+    /** Whether the disk reserve applies. Deletions, and the server's own records that they need, may use the reserve. */
     public boolean needsDiskSpace() {
         return addsUserData || (addsMetadata && !ofServer);
     }
@@ -115,7 +128,8 @@ if (size > limit) { throw ErrorCode.TRANSACTION_TOO_LARGE.because("The transacti
 
     /** Declares that this list stores the changes of another. */
     public void carries(ChangeList other) {
-        addsUserData |= other.needsDiskSpace(); ofTransaction = true;
+        addsUserData |= other.needsDiskSpace();
+        ofTransaction = true;
     }
 
     private void addsTo(CollectionEntry collection) {
@@ -138,11 +152,19 @@ if (size > limit) { throw ErrorCode.TRANSACTION_TOO_LARGE.because("The transacti
     }
 
     /** Sets the position of the following oplog entries within a routed transaction; 0 if it is unknown. */
-public void atStep(int step) { pendingStep = versioned ? step : 0; ofTransaction = true; }
+    public void atStep(int step) {
+        pendingStep = versioned ? step : 0;
+        ofTransaction = true;
+    }
 
-private void markStep() { if (pendingStep > 0) { changes.add(new Change.EventStep(pendingStep)); pendingStep = 0; } }
+    private void markStep() {
+        if (pendingStep > 0) {
+            changes.add(new Change.EventStep(pendingStep));
+            pendingStep = 0;
+        }
+    }
 
-/** Rows that follow are of this statement. */
+    /** Rows that follow are of this statement. */
     public void under(Optional<OplogRow.Statement> of) {
         statement = of;
     }
@@ -184,7 +206,8 @@ private void markStep() { if (pendingStep > 0) { changes.add(new Change.EventSte
     /** Adds what was evaluated before, to an empty list: rows name documents by their place. */
     public void again(List<Change> evaluated) {
         Check.that(changes.isEmpty(), "changes that were evaluated before come first");
-        ofTransaction = true; for (Change each : evaluated) {
+        ofTransaction = true;
+        for (Change each : evaluated) {
             if (each instanceof Change.Count count) {
                 add(count);
             } else {
@@ -257,8 +280,15 @@ private void markStep() { if (pendingStep > 0) { changes.add(new Change.EventSte
             boolean owned) {
         int at = putOver(collection, id, before, after, keysBefore, keysAfter, owned);
         // Tools read the server's own documents from the log.
-if (versioned && !moved && after.size() >= MIN_PATCHED_BYTES && !isMetadata(collection) && collection.capped().isEmpty()) { Change.PatchRecord.of(before, (Change.PutRecord) changes.get(at)).ifPresent(patch -> patches.put(at, patch)); }
-Optional<RawDocument> update =
+        if (versioned
+                && !moved
+                && after.size() >= MIN_PATCHED_BYTES
+                && !isMetadata(collection)
+                && collection.capped().isEmpty()) {
+            Change.PatchRecord.of(before, (Change.PutRecord) changes.get(at))
+                    .ifPresent(patch -> patches.put(at, patch));
+        }
+        Optional<RawDocument> update =
                 moved || replaces ? Optional.empty() : Optional.of(Difference.between(before, after, operators));
         row(
                 collection,
@@ -290,7 +320,9 @@ Optional<RawDocument> update =
                 add(collection, now, List.of(), id);
                 continue;
             }
-            Map<KeyString, byte[]> oldTypes = new HashMap<>(); Map<KeyString, byte[]> newTypes = new HashMap<>(); now.keys().forEach(key -> newTypes.put(key, key.typeBits()));
+            Map<KeyString, byte[]> oldTypes = new HashMap<>();
+            Map<KeyString, byte[]> newTypes = new HashMap<>();
+            now.keys().forEach(key -> newTypes.put(key, key.typeBits()));
             for (KeyString key : old) {
                 oldTypes.put(key, key.typeBits());
                 if (!Arrays.equals(newTypes.get(key), key.typeBits())) {
@@ -395,7 +427,8 @@ Optional<RawDocument> update =
         changes.add(lease);
     }
 
-    private void row(OplogRow.Header header) { markStep();
+    private void row(OplogRow.Header header) {
+        markStep();
         changes.add(new Change.Row(header.toRaw(), -1, Optional.empty()));
         bytes += 256;
     }
@@ -408,7 +441,8 @@ Optional<RawDocument> update =
             int after,
             Optional<RawDocument> before,
             Optional<RawDocument> update) {
-        markStep(); Effect.ofWrite(collection.namespace(), keyFrom).ifPresent(effects::add);
+        markStep();
+        Effect.ofWrite(collection.namespace(), keyFrom).ifPresent(effects::add);
         boolean keeps = collection.preImages() || collection.showsPreImages();
         Optional<RawDocument> image = keeps ? before : Optional.empty();
         bytes += 128
@@ -487,7 +521,8 @@ Optional<RawDocument> update =
 
     private void add(CollectionEntry collection, DocumentKeys keys, Collection<KeyString> fresh, RecordId id) {
         for (KeyString key : fresh) {
-            changes.add(new Change.PutEntry(keys.index().ident(), key, id, versioned && keys.index().isReady()));
+            changes.add(new Change.PutEntry(
+                    keys.index().ident(), key, id, versioned && keys.index().isReady()));
             bytes += key.bytes().length + 24L;
         }
         if ((keys.multikey() & ~keys.index().multikey()) != 0) {
@@ -500,7 +535,8 @@ Optional<RawDocument> update =
     }
 
     private void remove(DocumentKeys keys, KeyString key, RecordId id) {
-        changes.add(new Change.DeleteEntry(keys.index().ident(), key, id, versioned && keys.index().isReady()));
+        changes.add(new Change.DeleteEntry(
+                keys.index().ident(), key, id, versioned && keys.index().isReady()));
         bytes += key.bytes().length + 24L;
     }
 
@@ -540,11 +576,17 @@ Optional<RawDocument> update =
 
     /** Returns the encoded proposal. */
     public byte[] encode(long reading) {
-        List<Change> all = build(); patches.forEach(all::set);
+        List<Change> all = build();
+        patches.forEach(all::set);
         Optional<ProposalCodec.Draft> begun = draft;
         draft = Optional.empty();
-        byte[] encoded = begun.map(each -> each.finish(reading, all.subList(drafted, all.size()))).orElseGet(() -> ProposalCodec.encode(new Proposal(reading, all)));
-if (!ofTransaction && encoded.length > WriteLimits.WRITE_BYTES) { throw ErrorCode.BSON_OBJECT_TOO_LARGE.because("The write needs %d bytes in the replication log, but the limit is %d. Write fewer or smaller documents at once.", encoded.length, WriteLimits.WRITE_BYTES); }
-return encoded;
+        byte[] encoded = begun.map(each -> each.finish(reading, all.subList(drafted, all.size())))
+                .orElseGet(() -> ProposalCodec.encode(new Proposal(reading, all)));
+        if (!ofTransaction && encoded.length > WriteLimits.WRITE_BYTES) {
+            throw ErrorCode.BSON_OBJECT_TOO_LARGE.because(
+                    "The write needs %d bytes in the replication log, but the limit is %d. Write fewer or smaller documents at once.",
+                    encoded.length, WriteLimits.WRITE_BYTES);
+        }
+        return encoded;
     }
 }

@@ -1,10 +1,10 @@
 package io.ostraka.node.write;
 
-import io.ostraka.core.format.DataFormat;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.lock.LockSet;
@@ -12,7 +12,7 @@ import io.ostraka.node.lock.LockTables;
 import io.ostraka.replication.Fate;
 import io.ostraka.replication.Leadership;
 import io.ostraka.replication.ReplicaGroup;
-import io.ostraka.storage.DiskReserve;
+import io.ostraka.storage.directory.DiskReserve;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -122,11 +122,15 @@ public final class Proposer {
         operation.proposes();
         changes.effects().moveTo(operation);
         List<byte[]> proposals = new ArrayList<>();
-        CompletableFuture<Fate> fate = null; long appliedBytes = changes.patchedBytes();
+        CompletableFuture<Fate> fate = null;
+        long appliedBytes = changes.patchedBytes();
         PendingProposals.Pending tracked = pending.add(locks.leadership());
         try {
             proposals.add(encode(changes));
-            for (ChangeList each : company.changes()) { proposals.add(encode(each)); appliedBytes += each.patchedBytes(); }
+            for (ChangeList each : company.changes()) {
+                proposals.add(encode(each));
+                appliedBytes += each.patchedBytes();
+            }
         } catch (CommandException refused) {
             fate = CompletableFuture.completedFuture(new Fate.Refused(refused));
         } catch (OutOfMemoryError e) {

@@ -1,7 +1,5 @@
 package io.ostraka.node.write;
 
-import static io.ostraka.core.error.ErrorCode.TRANSACTION_TOO_LARGE;
-
 /** Bounds of one proposal of a command that writes many documents. */
 public final class WriteLimits {
     /** Bytes of documents after which a proposal is full. */
@@ -11,14 +9,15 @@ public final class WriteLimits {
     /** Documents a background task writes at once. */
     public static final int BACKGROUND_DOCUMENTS = 100;
 
-/** The size of a transaction that every member can commit. */
-static final long MIN_TRANSACTION_BYTES = 48L << 20;
+    /** The size of a transaction that every member can commit. */
+    static final long MIN_TRANSACTION_BYTES = 48L << 20;
 
-/** A transaction is one proposal, which replication and the applier copy several times. */
-static final long TRANSACTION_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 12, MIN_TRANSACTION_BYTES, 320L << 20);
+    /** A transaction is one proposal, which replication and the applier copy several times. */
+    static final long TRANSACTION_BYTES =
+            Math.clamp(Runtime.getRuntime().maxMemory() / 12, MIN_TRANSACTION_BYTES, 320L << 20);
 
-/** The encoded size of any other write. */
-static final int WRITE_BYTES = 64 << 20;
+    /** The encoded size of any other write. */
+    static final int WRITE_BYTES = 64 << 20;
 
     /** Large documents cost little but the disk sync, so more of their bytes share one. It stays below a humongous object. */
     private static final int LARGE_INSERT_BYTES = 7 << 19;
@@ -32,6 +31,4 @@ static final int WRITE_BYTES = 64 << 20;
         boolean large = bytes >= (long) documents * LARGE_DOCUMENT_BYTES;
         return documents >= PROPOSAL_DOCUMENTS || bytes >= (large ? LARGE_INSERT_BYTES : PROPOSAL_BYTES);
     }
-
-
 }

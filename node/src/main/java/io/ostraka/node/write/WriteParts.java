@@ -1,6 +1,5 @@
 package io.ostraka.node.write;
 
-import java.util.function.IntSupplier;
 import io.ostraka.command.request.CollectionUuid;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -14,7 +13,7 @@ import io.ostraka.node.view.Views;
 import io.ostraka.query.run.SpillSpace;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 
 /**
  * What everybody who writes needs.

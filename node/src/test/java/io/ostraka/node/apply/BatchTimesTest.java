@@ -1,9 +1,5 @@
 package io.ostraka.node.apply;
 
-import io.ostraka.node.view.Views;
-import io.ostraka.node.view.View;
-import java.util.stream.Stream;
-import io.ostraka.node.change.DocumentSum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawBuilder;
@@ -14,8 +10,11 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.Change;
+import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.change.Proposal;
 import io.ostraka.node.change.ProposalCodec;
+import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.storage.Engine;
@@ -24,6 +23,7 @@ import io.ostraka.storage.StorageResources;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.AfterEach;
@@ -39,7 +39,8 @@ class BatchTimesTest {
     private static final Change STAMPED = new Change.PutStamped(
             COLLECTION.ident(),
             RecordId.of(1),
-            new RawBuilder().put("_id", 1).put("time", new BsonTimestamp(0)).build(), false);
+            new RawBuilder().put("_id", 1).put("time", new BsonTimestamp(0)).build(),
+            false);
 
     private final StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
     private LogPosition position = LogPosition.start(INCARNATION);
@@ -78,8 +79,6 @@ class BatchTimesTest {
         assertThat(record.upTo(32)).contains(record);
     }
 
-
-
     @Test
     void aRestoreStopsWithinABatchAndKeepsItsTimes() {
         RedoRecord record = new RedoRecord(10, 32, List.of(entry(20), entry(25), entry(30)));
@@ -90,10 +89,22 @@ class BatchTimesTest {
         assertThat(machine.apply(prefix.entries())).containsExactly(30L, 31L);
     }
 
-private long countAt(long time) { try (View view = new Views(engine, machine).at(time).orElseThrow()) { return view.totals(COLLECTION).documents(); } }
+    private long countAt(long time) {
+        try (View view = new Views(engine, machine).at(time).orElseThrow()) {
+            return view.totals(COLLECTION).documents();
+        }
+    }
 
     private LogEntry entry(long reading, Change... changes) {
         position = position.next(1);
-        return new LogEntry(position, 1, ProposalCodec.encode(new Proposal(reading, Stream.concat(Stream.of(changes), Stream.of(new Change.Count(1, new DocumentSum(1, 0, 0), DocumentSum.NONE))).toList())));
+        return new LogEntry(
+                position,
+                1,
+                ProposalCodec.encode(new Proposal(
+                        reading,
+                        Stream.concat(
+                                        Stream.of(changes),
+                                        Stream.of(new Change.Count(1, new DocumentSum(1, 0, 0), DocumentSum.NONE)))
+                                .toList())));
     }
 }

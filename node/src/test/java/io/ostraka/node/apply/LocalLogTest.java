@@ -1,23 +1,18 @@
 package io.ostraka.node.apply;
 
-import java.util.stream.Stream;
-import io.ostraka.storage.RecordStore;
-import java.util.EnumSet;
-import io.ostraka.core.format.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.file.Directories;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.change.Proposal;
-import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
@@ -27,16 +22,19 @@ import io.ostraka.storage.ReadView;
 import io.ostraka.storage.Rows;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
+import io.ostraka.storage.RecordStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,19 +100,30 @@ class LocalLogTest {
     }
 
     @Test
-void aSmallUpdateIsJournaledAsADifference() throws IOException {
-machine.apply(List.of(write(500_000)));
-Path image = root.resolve("image");
-engine.checkpoint(image);
-List<LogEntry> updates = Stream.of("a", "b").map(field -> entry(changes -> {
-RawDocument after = new RawBuilder().elements(documents.getFirst()).put(field, 1).build();
-changes.update(COLLECTION, RecordId.of(1), documents.set(0, after), after, List.of(), List.of(), true); })).toList();
-assertThat(updates).allMatch(update -> update.proposal().length < 500);
-machine.apply(updates);
-try (ReadView view = engine.read()) { assertThat(new RecordStore(1).get(view, RecordId.of(1))).isEqualTo(documents.getFirst().toByteArray()); }
-assertRecoversLiveState(image); }
+    void aSmallUpdateIsJournaledAsADifference() throws IOException {
+        machine.apply(List.of(write(500_000)));
+        Path image = root.resolve("image");
+        engine.checkpoint(image);
+        List<LogEntry> updates = Stream.of("a", "b")
+                .map(field -> entry(changes -> {
+                    RawDocument after = new RawBuilder()
+                            .elements(documents.getFirst())
+                            .put(field, 1)
+                            .build();
+                    changes.update(
+                            COLLECTION, RecordId.of(1), documents.set(0, after), after, List.of(), List.of(), true);
+                }))
+                .toList();
+        assertThat(updates).allMatch(update -> update.proposal().length < 500);
+        machine.apply(updates);
+        try (ReadView view = engine.read()) {
+            assertThat(new RecordStore(1).get(view, RecordId.of(1)))
+                    .isEqualTo(documents.getFirst().toByteArray());
+        }
+        assertRecoversLiveState(image);
+    }
 
-@Test
+    @Test
     void aCleanShutdownLeavesNoJournal() throws IOException {
         machine.apply(List.of(write(10)));
         assertThat(Directories.list(root.resolve("live"), JOURNAL_FILES)).hasSize(2);
@@ -127,7 +136,7 @@ assertRecoversLiveState(image); }
         machine.apply(List.of(write(10)));
         position = LogPosition.start(new UUID(2, 2));
         machine.withRaftLog().moveTo(position);
-        
+
         assertFlushedWithoutJournal();
         machine.apply(List.of(write(10)));
         assertThat(Directories.list(root.resolve("live"), JOURNAL_FILES)).isEmpty();
@@ -146,7 +155,8 @@ assertRecoversLiveState(image); }
         }
         try (Engine recovered = Engine.open(image, resources)) {
             assertThat(rows(recovered)).isNotEqualTo(rows(engine));
-            StateMachine.open(recovered, new HybridClock(Clock.SYSTEM), INCARNATION).close();
+            StateMachine.open(recovered, new HybridClock(Clock.SYSTEM), INCARNATION)
+                    .close();
             assertThat(rows(recovered)).isEqualTo(rows(engine));
         }
         assertThat(Directories.list(image, JOURNAL_FILES)).isEmpty();
@@ -160,7 +170,9 @@ assertRecoversLiveState(image); }
                 for (boolean found = rows.first(); found; found = rows.next()) {
                     all.add(ByteBuffer.wrap(rows.key()));
                     // The history's buckets depend on when a member applies the entries.
-if (rows.key()[0] != 'h') { all.add(ByteBuffer.wrap(rows.value())); }
+                    if (rows.key()[0] != 'h') {
+                        all.add(ByteBuffer.wrap(rows.value()));
+                    }
                 }
             }
         }

@@ -1,36 +1,36 @@
 package io.ostraka.node.apply;
 
-import io.ostraka.storage.Batch;
-import java.nio.ByteBuffer;
-import io.ostraka.node.change.OplogRun;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.core.format.DataFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.legacy.OplogReference;
 import io.ostraka.node.change.OplogRow;
+import io.ostraka.node.change.OplogRun;
 import io.ostraka.node.change.Proposal;
 import io.ostraka.node.change.ProposalCodec;
+import io.ostraka.node.legacy.OplogReference;
 import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
+import io.ostraka.storage.Batch;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.ReadView;
 import io.ostraka.storage.Rows;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
+import io.ostraka.storage.RecordStore;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,7 +65,8 @@ class ReferencedRecordsTest {
     private Store referring;
     private Store plain;
     private int lastIdent;
-    private int version; private long convertedUpTo;
+    private int version;
+    private long convertedUpTo;
 
     private final class Store implements AutoCloseable {
         final Engine engine;
@@ -74,7 +75,6 @@ class ReferencedRecordsTest {
         Store(boolean references) {
             engine = Engine.open(directory.resolve("" + references), resources);
             machine = StateMachine.open(engine, new HybridClock(Clock.SYSTEM), INCARNATION);
-            
         }
 
         View view() {
@@ -273,30 +273,55 @@ class ReferencedRecordsTest {
     private void apply() {
         referring.machine.apply(batch);
         plain.machine.apply(batch);
-        batch.clear(); for (Store store : List.of(referring, plain)) { store.machine.expireHistory(new HistoryLimits(0, -1, false)); }
-if (storeAsReferences()) { restart(); }
+        batch.clear();
+        for (Store store : List.of(referring, plain)) {
+            store.machine.expireHistory(new HistoryLimits(0, -1, false));
+        }
+        if (storeAsReferences()) {
+            restart();
+        }
     }
 
     /** Rewrites the new entries of large inserts as the format 5 release stores them. */
-private boolean storeAsReferences() {
-try (View view = referring.view(); Rows rows = view.store().rows(Family.OPLOG, OplogRow.key(convertedUpTo + 1, 0), new byte[] {-1}); Batch rewritten = referring.engine.batch()) {
-convertedUpTo = view.time();
-for (boolean found = rows.first(); found; found = rows.next()) {
-byte[] stored = rows.value();
-List<OplogRow> run = OplogRun.decode(0, 0, stored);
-OplogRow row = run.getFirst();
-RecordId id = row.header().recordId().orElseThrow();
-Optional<CollectionEntry> collection = view.find(row.header().namespace());
-if (run.size() == 1 && stored.length > LARGE && row.header().kind() == OplogRow.Kind.INSERT && collection.flatMap(entry -> view.document(entry, id)).equals(row.after())) {
-byte[] record = new RecordStore(collection.orElseThrow().ident()).key(id);
-int size = row.after().orElseThrow().size();
-int kept = stored.length - size - 1;
-rewritten.put(Family.OPLOG, rows.key(), ByteBuffer.allocate(17 + kept).put((byte) 4).put(record).putInt(size).put(stored, 0, kept).array());
-rewritten.put(Family.META, ByteBuffer.allocate(13).put((byte) 's').put(record).array(), rows.key()); } }
-referring.engine.writeUnlogged(rewritten);
-return !rewritten.isEmpty(); } }
+    private boolean storeAsReferences() {
+        try (View view = referring.view();
+                Rows rows = view.store().rows(Family.OPLOG, OplogRow.key(convertedUpTo + 1, 0), new byte[] {-1});
+                Batch rewritten = referring.engine.batch()) {
+            convertedUpTo = view.time();
+            for (boolean found = rows.first(); found; found = rows.next()) {
+                byte[] stored = rows.value();
+                List<OplogRow> run = OplogRun.decode(0, 0, stored);
+                OplogRow row = run.getFirst();
+                RecordId id = row.header().recordId().orElseThrow();
+                Optional<CollectionEntry> collection = view.find(row.header().namespace());
+                if (run.size() == 1
+                        && stored.length > LARGE
+                        && row.header().kind() == OplogRow.Kind.INSERT
+                        && collection.flatMap(entry -> view.document(entry, id)).equals(row.after())) {
+                    byte[] record = new RecordStore(collection.orElseThrow().ident()).key(id);
+                    int size = row.after().orElseThrow().size();
+                    int kept = stored.length - size - 1;
+                    rewritten.put(
+                            Family.OPLOG,
+                            rows.key(),
+                            ByteBuffer.allocate(17 + kept)
+                                    .put((byte) 4)
+                                    .put(record)
+                                    .putInt(size)
+                                    .put(stored, 0, kept)
+                                    .array());
+                    rewritten.put(
+                            Family.META,
+                            ByteBuffer.allocate(13).put((byte) 's').put(record).array(),
+                            rows.key());
+                }
+            }
+            referring.engine.writeUnlogged(rewritten);
+            return !rewritten.isEmpty();
+        }
+    }
 
-private void restart() {
+    private void restart() {
         referring.close();
         referring = new Store(true);
     }

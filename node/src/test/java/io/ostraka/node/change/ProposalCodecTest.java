@@ -47,7 +47,12 @@ class ProposalCodecTest {
                 List.of(
                         new Change.OfCatalog(new CatalogChange.Create(entry)),
                         new Change.PutRecord(3, RecordId.of(1L << 40), document("{_id: 1, x: 'y'}")),
-                        new Change.PutEntry(4, key, RecordId.of(7), false), new Change.PutEntry(4, key, RecordId.of(7), true), new Change.DeleteEntry(4, key, RecordId.of(7), false), new Change.DeleteEntry(4, key, RecordId.of(7), true), new Change.EventStep(300), new Change.DeleteRecord(3, RecordId.of(9)),
+                        new Change.PutEntry(4, key, RecordId.of(7), false),
+                        new Change.PutEntry(4, key, RecordId.of(7), true),
+                        new Change.DeleteEntry(4, key, RecordId.of(7), false),
+                        new Change.DeleteEntry(4, key, RecordId.of(7), true),
+                        new Change.EventStep(300),
+                        new Change.DeleteRecord(3, RecordId.of(9)),
                         new Change.Count(
                                 3, new DocumentSum(-1, 2, Long.MIN_VALUE), new DocumentSum(Long.MAX_VALUE, 0, -7)),
                         new Change.Row(header.toRaw(), 1, Optional.of(document("{old: true}"))),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.key.KeyString;
 import io.ostraka.node.member.FolderSpill;
-import io.ostraka.storage.SpillFolder;
+import io.ostraka.storage.directory.SpillFolder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -260,10 +260,14 @@ public final class RaftGroup implements ReplicaGroup {
     }
 
     @Override
-    public CompletableFuture<Fate> propose(Leadership under, List<byte[]> proposals) { return propose(under, proposals, 0); }
+    public CompletableFuture<Fate> propose(Leadership under, List<byte[]> proposals) {
+        return propose(under, proposals, 0);
+    }
 
-@Override public CompletableFuture<Fate> propose(Leadership under, List<byte[]> proposals, long appliedBytes) {
-        ProposalQueue.Pending pending = new ProposalQueue.Pending(under, proposals, appliedBytes, new CompletableFuture<>());
+    @Override
+    public CompletableFuture<Fate> propose(Leadership under, List<byte[]> proposals, long appliedBytes) {
+        ProposalQueue.Pending pending =
+                new ProposalQueue.Pending(under, proposals, appliedBytes, new CompletableFuture<>());
         if (pending.bytes() > settings.limits().proposalBytes()) {
             return refused(BSON_OBJECT_TOO_LARGE.because(
                     "The write needs %d bytes in the replication log, but the limit is %d. Write fewer or "

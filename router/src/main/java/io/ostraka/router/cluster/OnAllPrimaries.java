@@ -2,7 +2,7 @@ package io.ostraka.router.cluster;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.request.FeatureCompatibilityRequest;
+import io.ostraka.command.request.cluster.FeatureCompatibilityRequest;
 import io.ostraka.command.spec.AdminSpecs;
 import io.ostraka.command.spec.ReplicationSpecs;
 import io.ostraka.core.bson.RawDocument;

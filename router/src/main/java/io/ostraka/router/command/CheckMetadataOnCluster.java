@@ -5,7 +5,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.request.CatalogRequests.CheckMetadataRequest;
+import io.ostraka.command.request.cluster.CatalogRequests.CheckMetadataRequest;
 import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;

@@ -3,11 +3,11 @@ package io.ostraka.router.command;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED;
 
-import io.ostraka.command.request.CatalogRequests.CheckRowsRequest;
-import io.ostraka.command.request.CatalogRequests.SwitchCollectionRequest;
-import io.ostraka.command.request.DeleteRequest;
-import io.ostraka.command.request.InsertRequest;
-import io.ostraka.command.request.UpdateRequest;
+import io.ostraka.command.request.cluster.CatalogRequests.CheckRowsRequest;
+import io.ostraka.command.request.cluster.CatalogRequests.SwitchCollectionRequest;
+import io.ostraka.command.request.write.DeleteRequest;
+import io.ostraka.command.request.write.InsertRequest;
+import io.ostraka.command.request.write.UpdateRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;

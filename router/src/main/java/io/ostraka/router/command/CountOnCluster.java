@@ -1,8 +1,8 @@
 package io.ostraka.router.command;
 
 import io.ostraka.command.dispatch.DeclaredCommand;
-import io.ostraka.command.request.AggregateRequest;
-import io.ostraka.command.request.CountRequest;
+import io.ostraka.command.request.read.AggregateRequest;
+import io.ostraka.command.request.read.CountRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;

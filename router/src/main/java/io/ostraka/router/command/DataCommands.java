@@ -3,7 +3,7 @@ package io.ostraka.router.command;
 import io.ostraka.command.admin.CurrentOperations;
 import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.request.FileMd5Request;
+import io.ostraka.command.request.read.FileMd5Request;
 import io.ostraka.command.session.Sessions;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawDocument;

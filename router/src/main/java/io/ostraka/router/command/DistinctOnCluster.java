@@ -1,8 +1,8 @@
 package io.ostraka.router.command;
 
 import io.ostraka.command.dispatch.DeclaredCommand;
-import io.ostraka.command.request.AggregateRequest;
-import io.ostraka.command.request.DistinctRequest;
+import io.ostraka.command.request.read.AggregateRequest;
+import io.ostraka.command.request.read.DistinctRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;

@@ -1,7 +1,7 @@
 package io.ostraka.router.command;
 
 import io.ostraka.command.admin.ProcessInfo;
-import io.ostraka.command.request.ExplainRequest;
+import io.ostraka.command.request.read.ExplainRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;

@@ -2,8 +2,8 @@ package io.ostraka.router.command;
 
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.dispatch.DeclaredCommand;
-import io.ostraka.command.request.AggregateRequest;
-import io.ostraka.command.request.FindRequest;
+import io.ostraka.command.request.read.AggregateRequest;
+import io.ostraka.command.request.read.FindRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;

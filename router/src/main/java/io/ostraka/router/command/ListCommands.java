@@ -2,8 +2,8 @@ package io.ostraka.router.command;
 
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.request.ListCollectionsRequest;
-import io.ostraka.command.request.ListDatabasesRequest;
+import io.ostraka.command.request.catalog.ListCollectionsRequest;
+import io.ostraka.command.request.catalog.ListDatabasesRequest;
 import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;

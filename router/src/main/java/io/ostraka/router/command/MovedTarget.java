@@ -3,8 +3,8 @@ package io.ostraka.router.command;
 import static io.ostraka.core.error.ErrorCode.OUT_CANNOT_BE_CAPPED;
 
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.request.CreateIndexesRequest;
-import io.ostraka.command.request.CreateRequest;
+import io.ostraka.command.request.catalog.CreateIndexesRequest;
+import io.ostraka.command.request.catalog.CreateRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;

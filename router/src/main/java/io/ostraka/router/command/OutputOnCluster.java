@@ -4,11 +4,11 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_CANNOT_BE_SHARDED;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.request.CreateRequest;
-import io.ostraka.command.request.InsertRequest;
-import io.ostraka.command.request.RenameRequest;
-import io.ostraka.command.request.ShardWriteRequests.CreateLikeRequest;
-import io.ostraka.command.request.UpdateRequest;
+import io.ostraka.command.request.catalog.CreateRequest;
+import io.ostraka.command.request.catalog.RenameRequest;
+import io.ostraka.command.request.cluster.ShardWriteRequests.CreateLikeRequest;
+import io.ostraka.command.request.write.InsertRequest;
+import io.ostraka.command.request.write.UpdateRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;

@@ -6,7 +6,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 import static io.ostraka.core.error.ErrorCode.UNRECOGNIZED_STAGE;
 
 import io.ostraka.command.admin.CurrentOperations;
-import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.request.read.AggregateRequest;
 import io.ostraka.command.sampling.AnalyzerRequests;
 import io.ostraka.command.session.Sessions;
 import io.ostraka.core.bson.RawBuilder;

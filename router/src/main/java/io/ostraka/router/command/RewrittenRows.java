@@ -1,6 +1,6 @@
 package io.ostraka.router.command;
 
-import io.ostraka.command.request.UpdateRequest;
+import io.ostraka.command.request.write.UpdateRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.query.collation.Collation;

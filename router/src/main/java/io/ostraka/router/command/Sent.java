@@ -2,7 +2,7 @@ package io.ostraka.router.command;
 
 import io.ostraka.command.admin.QuerySettings;
 import io.ostraka.command.dispatch.QueryRules;
-import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.request.read.AggregateRequest;
 import io.ostraka.command.transaction.RouterTimestamp;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;

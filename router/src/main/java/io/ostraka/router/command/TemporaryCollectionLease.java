@@ -1,6 +1,6 @@
 package io.ostraka.router.command;
 
-import io.ostraka.command.request.CatalogRequests.LeaseTemporaryRequest;
+import io.ostraka.command.request.cluster.CatalogRequests.LeaseTemporaryRequest;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;

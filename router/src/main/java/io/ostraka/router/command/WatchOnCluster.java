@@ -2,7 +2,7 @@ package io.ostraka.router.command;
 
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.OpenCursor;
-import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.request.read.AggregateRequest;
 import io.ostraka.command.watch.ChangeStreamRequest;
 import io.ostraka.command.watch.ResumeToken;
 import io.ostraka.core.bson.RawBuilder;

@@ -1,27 +1,27 @@
 package io.ostraka.router.gather;
 
-import io.ostraka.core.operation.Deadline;
-import java.util.Map;
-import io.ostraka.core.placement.ShardId;
-import io.ostraka.router.remote.Threads;
-import java.util.concurrent.Callable;
-import org.bson.BsonDocument;
-import java.util.stream.Stream;
-import io.ostraka.core.bson.RawBuilder;
-import io.ostraka.router.remote.Shards;
-import io.ostraka.core.error.CommandException;
 import io.ostraka.command.transaction.RouterTimestamp;
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.ClusterTimeSource;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
+import io.ostraka.router.remote.Shards;
+import io.ostraka.router.remote.Threads;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.BsonType;
@@ -32,14 +32,18 @@ import org.jspecify.annotations.NullMarked;
 public final class ReadTimes {
     private static final Set<String> READS = Set.of("find", "aggregate", "count", "distinct");
 
-    private static final RawDocument PING = new RawBuilder().put("ping", 1).build(); private static final long PING_TIMEOUT_MILLIS = 2_000;
+    private static final RawDocument PING = new RawBuilder().put("ping", 1).build();
+    private static final long PING_TIMEOUT_MILLIS = 2_000;
 
-private final ClusterTimeSource time;
+    private final ClusterTimeSource time;
     private final Clock clock;
 
-    private final Shards shards; private final Threads threads;
+    private final Shards shards;
+    private final Threads threads;
 
-public ReadTimes(ClusterTimeSource time, Clock clock, Shards shards, Threads threads) { this.shards = shards; this.threads = threads;
+    public ReadTimes(ClusterTimeSource time, Clock clock, Shards shards, Threads threads) {
+        this.shards = shards;
+        this.threads = threads;
         this.time = time;
         this.clock = clock;
     }
@@ -54,7 +58,7 @@ public ReadTimes(ClusterTimeSource time, Clock clock, Shards shards, Threads thr
     }
 
     /** Rejects a read concern with a future time, which the shards would trust and advance their clocks to. */
-    public void checkReadConcern(Operation operation) { 
+    public void checkReadConcern(Operation operation) {
         RawDocument concern = operation.options().readConcern().orElse(RawDocument.EMPTY);
         for (RawCursor field = concern.cursor(); field.next(); ) {
             if (field.type() == BsonType.TIMESTAMP) {
@@ -69,24 +73,42 @@ public ReadTimes(ClusterTimeSource time, Clock clock, Shards shards, Threads thr
     }
 
     /** Advances to a request's times, and returns the cluster time. It covers the client's writes through other routers. */
-public BsonTimestamp afterClient(Operation operation) {
-if (operation.request().get("$clusterTime") instanceof BsonDocument gossip && gossip.get("clusterTime") instanceof BsonTimestamp sent) { catchUp(sent); } checkReadConcern(operation); return time.clusterTime(); }
+    public BsonTimestamp afterClient(Operation operation) {
+        if (operation.request().get("$clusterTime") instanceof BsonDocument gossip
+                && gossip.get("clusterTime") instanceof BsonTimestamp sent) {
+            catchUp(sent);
+        }
+        checkReadConcern(operation);
+        return time.clusterTime();
+    }
 
-/** A time far ahead of this router's clock may come from a wrong clock in the cluster. If so, a shard's reply carries it. */
-private void catchUp(BsonTimestamp sent) {
-time.heard(sent, false);
-if (time.clusterTime().compareTo(sent) < 0) {
-fetchClusterTime();
-time.heard(sent, false); } }
+    /** A time far ahead of this router's clock may come from a wrong clock in the cluster. If so, a shard's reply carries it. */
+    private void catchUp(BsonTimestamp sent) {
+        time.heard(sent, false);
+        if (time.clusterTime().compareTo(sent) < 0) {
+            fetchClusterTime();
+            time.heard(sent, false);
+        }
+    }
 
-/** Advances this router's cluster time to that of every replica set that replies. */
-public void fetchClusterTime() { Operation bounded = Operation.ofProcess("ping", "admin", Deadline.in(clock, PING_TIMEOUT_MILLIS));
-var _ = threads.all(Stream.concat(Stream.of(Shards.CATALOG), shards.known(bounded).stream()).<Callable<Boolean>>map(shard -> () -> ping(shard, bounded)).toList()); }
+    /** Advances this router's cluster time to that of every replica set that replies. */
+    public void fetchClusterTime() {
+        Operation bounded = Operation.ofProcess("ping", "admin", Deadline.in(clock, PING_TIMEOUT_MILLIS));
+        var _ = threads.all(Stream.concat(Stream.of(Shards.CATALOG), shards.known(bounded).stream())
+                .<Callable<Boolean>>map(shard -> () -> ping(shard, bounded))
+                .toList());
+    }
 
-private boolean ping(ShardId shard, Operation bounded) {
-try { var _ = shards.get(shard, bounded).run("admin", PING, Map.of(), true, bounded); return true; } catch (CommandException unreachable) { return false; } }
+    private boolean ping(ShardId shard, Operation bounded) {
+        try {
+            var _ = shards.get(shard, bounded).run("admin", PING, Map.of(), true, bounded);
+            return true;
+        } catch (CommandException unreachable) {
+            return false;
+        }
+    }
 
-/** Gives a causally consistent read of several shards one snapshot, so that it cannot see half a commit. */
+    /** Gives a causally consistent read of several shards one snapshot, so that it cannot see half a commit. */
     List<ShardRequest> forCausalRead(List<ShardRequest> requests, Operation operation) {
         if (requests.size() < 2
                 || !READS.contains(operation.command())

@@ -1,6 +1,6 @@
 package io.ostraka.router.gather;
 
-import io.ostraka.command.request.ClusterTimeRequests.AdvanceTimeRequest;
+import io.ostraka.command.request.cluster.ClusterTimeRequests.AdvanceTimeRequest;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;

@@ -1,16 +1,16 @@
 package io.ostraka.router.gather;
 
 import io.ostraka.command.transaction.SnapshotTime;
-import org.bson.BsonTimestamp;
-import java.util.Optional;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.routing.RoutingCache;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.bson.BsonTimestamp;
 
 /** Runs an operation on what is known of placement, and wholly anew when a shard knows better. */
 public final class StaleRetry {
@@ -24,7 +24,8 @@ public final class StaleRetry {
 
     private final ReadTimes times;
 
-public StaleRetry(RoutingCache cache, ReadTimes times) { this.times = times;
+    public StaleRetry(RoutingCache cache, ReadTimes times) {
+        this.times = times;
         this.cache = cache;
     }
 
@@ -41,11 +42,18 @@ public StaleRetry(RoutingCache cache, ReadTimes times) { this.times = times;
      */
     public <T> T run(Namespace namespace, Operation operation, Function<Routing, T> attempt) {
         Routing routing = cache.get(namespace, operation);
-        Optional<BsonTimestamp> snapshot = SnapshotTime.of(operation); for (int tried = 1; ; tried++) { if (snapshot.isPresent() && cache.needsPast(routing, snapshot.get())) { return runAt(namespace, snapshot.get(), operation, attempt); }
+        Optional<BsonTimestamp> snapshot = SnapshotTime.of(operation);
+        for (int tried = 1; ; tried++) {
+            if (snapshot.isPresent() && cache.needsPast(routing, snapshot.get())) {
+                return runAt(namespace, snapshot.get(), operation, attempt);
+            }
             try {
                 return attempt.apply(routing);
             } catch (CommandException stale) {
-                if (snapshot.isPresent() && stale.code() == ErrorCode.MIGRATION_CONFLICT) { return runAt(namespace, snapshot.get(), operation, attempt); } if (!isStale(stale) || tried == ATTEMPTS) {
+                if (snapshot.isPresent() && stale.code() == ErrorCode.MIGRATION_CONFLICT) {
+                    return runAt(namespace, snapshot.get(), operation, attempt);
+                }
+                if (!isStale(stale) || tried == ATTEMPTS) {
                     throw stale;
                 }
                 pause(tried, operation);
@@ -55,11 +63,19 @@ public StaleRetry(RoutingCache cache, ReadTimes times) { this.times = times;
     }
 
     private <T> T runAt(Namespace namespace, BsonTimestamp time, Operation operation, Function<Routing, T> attempt) {
-times.checkReadConcern(operation); // The config servers trust the time.
-try { return attempt.apply(cache.at(namespace, time, operation)); } catch (CommandException error) {
-throw isStale(error) ? ErrorCode.MIGRATION_CONFLICT.because("Collection %s was moved, dropped or renamed after the snapshot was taken. Retry with a new snapshot.", namespace) : error; } }
+        times.checkReadConcern(operation); // The config servers trust the time.
+        try {
+            return attempt.apply(cache.at(namespace, time, operation));
+        } catch (CommandException error) {
+            throw isStale(error)
+                    ? ErrorCode.MIGRATION_CONFLICT.because(
+                            "Collection %s was moved, dropped or renamed after the snapshot was taken. Retry with a new snapshot.",
+                            namespace)
+                    : error;
+        }
+    }
 
-/** A shard may learn of a move a moment before the config servers' answer shows it. */
+    /** A shard may learn of a move a moment before the config servers' answer shows it. */
     static void pause(int tried, Operation operation) {
         if (tried > 2
                 && operation.waitFor(new CompletableFuture<>(), Math.min(LONGEST_PAUSE_NANOS, tried * PAUSE_NANOS))) {

@@ -1,6 +1,6 @@
 package io.ostraka.router.monitor;
 
-import io.ostraka.command.request.FindChunksRequest;
+import io.ostraka.command.request.cluster.FindChunksRequest;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.RoutingTable;

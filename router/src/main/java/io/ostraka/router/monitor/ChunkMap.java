@@ -3,7 +3,7 @@ package io.ostraka.router.monitor;
 import static io.ostraka.router.monitor.Replies.number;
 import static io.ostraka.router.monitor.Replies.range;
 
-import io.ostraka.command.request.FindChunksRequest;
+import io.ostraka.command.request.cluster.FindChunksRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.RoutingTable;

@@ -5,7 +5,7 @@ import static io.ostraka.router.monitor.Replies.problem;
 import static io.ostraka.router.monitor.Replies.section;
 import static io.ostraka.router.monitor.Replies.text;
 
-import io.ostraka.command.request.FindChunksRequest;
+import io.ostraka.command.request.cluster.FindChunksRequest;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import java.util.ArrayList;

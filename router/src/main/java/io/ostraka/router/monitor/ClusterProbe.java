@@ -4,7 +4,7 @@ import static io.ostraka.router.monitor.Replies.flag;
 import static io.ostraka.router.monitor.Replies.number;
 import static io.ostraka.router.monitor.Replies.text;
 
-import io.ostraka.command.request.FindChunksRequest;
+import io.ostraka.command.request.cluster.FindChunksRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;

@@ -4,7 +4,7 @@ import static io.ostraka.router.monitor.Replies.flag;
 import static io.ostraka.router.monitor.Replies.list;
 import static io.ostraka.router.monitor.Replies.number;
 
-import io.ostraka.command.request.KeySamplesRequest;
+import io.ostraka.command.request.cluster.KeySamplesRequest;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;

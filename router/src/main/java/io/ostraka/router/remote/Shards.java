@@ -2,7 +2,7 @@ package io.ostraka.router.remote;
 
 import static io.ostraka.core.error.ErrorCode.SHARD_NOT_FOUND;
 
-import io.ostraka.command.request.RoutingRequests.GetShardsRequest;
+import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.wire.client.ClusterClient;

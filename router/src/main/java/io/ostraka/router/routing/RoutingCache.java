@@ -1,11 +1,9 @@
 package io.ostraka.router.routing;
 
-import org.bson.BsonTimestamp;
-import io.ostraka.core.placement.PastPlacements;
 import io.ostraka.command.admin.RefreshCounters;
-import io.ostraka.command.request.RoutingRequests.CreateDatabaseRequest;
-import io.ostraka.command.request.RoutingRequests.GetDatabaseRequest;
-import io.ostraka.command.request.RoutingRequests.GetRoutingRequest;
+import io.ostraka.command.request.cluster.RoutingRequests.CreateDatabaseRequest;
+import io.ostraka.command.request.cluster.RoutingRequests.GetDatabaseRequest;
+import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.operation.Operation;
@@ -13,6 +11,7 @@ import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.ChunkCodec;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.PastPlacements;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
@@ -29,6 +28,7 @@ import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
 
 /**
  * The placement of collections, asked of the config servers on demand and kept until somebody says it is stale. A
@@ -43,7 +43,9 @@ public final class RoutingCache {
 
     private final ConfigServers config;
     private final Map<Namespace, Entry> entries = new ConcurrentHashMap<>();
-    private final RefreshCounters counters; private final PastPlacements<Routing> past = new PastPlacements<>(routing -> routing.table().map(RoutingTable::size).orElse(0));
+    private final RefreshCounters counters;
+    private final PastPlacements<Routing> past = new PastPlacements<>(
+            routing -> routing.table().map(RoutingTable::size).orElse(0));
 
     public RoutingCache(ConfigServers config, Clock clock) {
         this.config = config;
@@ -55,8 +57,8 @@ public final class RoutingCache {
         private final ReentrantLock asking = new ReentrantLock();
         private volatile Routing routing;
 
-/** The config servers' time when the routing was read. */
-private volatile long loadedAt;
+        /** The config servers' time when the routing was read. */
+        private volatile long loadedAt;
     }
 
     /** What is known, or what the config servers say if nothing is. */
@@ -123,10 +125,11 @@ private volatile long loadedAt;
                 return now;
             }
             Optional<RoutingTable> table = old.flatMap(Routing::table);
-BsonDocument request = new GetRoutingRequest(namespace, table.map(RoutingTable::highest)).toBson();
-BsonDocument reply = counters.measure(table.isPresent(), () -> config.ask(request, operation));
-entry.loadedAt = reply.getTimestamp("operationTime", new BsonTimestamp(-1L)).getValue();
-Routing fresh = parse(namespace, table, reply);
+            BsonDocument request = new GetRoutingRequest(namespace, table.map(RoutingTable::highest)).toBson();
+            BsonDocument reply = counters.measure(table.isPresent(), () -> config.ask(request, operation));
+            entry.loadedAt =
+                    reply.getTimestamp("operationTime", new BsonTimestamp(-1L)).getValue();
+            Routing fresh = parse(namespace, table, reply);
             // What is nowhere is not remembered: the next who asks may have made it.
             entry.routing = fresh.isNowhere() ? null : fresh;
             return fresh;
@@ -141,14 +144,26 @@ Routing fresh = parse(namespace, table, reply);
     }
 
     /** Returns the routing of a past time. */
-public Routing at(Namespace namespace, BsonTimestamp time, Operation operation) {
-return past.get(namespace, time, () -> parse(namespace, Optional.empty(), config.ask(new GetRoutingRequest(namespace, Optional.empty(), Optional.of(time)).toBson(), operation))); }
+    public Routing at(Namespace namespace, BsonTimestamp time, Operation operation) {
+        return past.get(
+                namespace,
+                time,
+                () -> parse(
+                        namespace,
+                        Optional.empty(),
+                        config.ask(
+                                new GetRoutingRequest(namespace, Optional.empty(), Optional.of(time)).toBson(),
+                                operation)));
+    }
 
-/** Whether a read at a time should not try a current routing. No shard can tell that an untracked name was tracked then. */
-public boolean needsPast(Routing current, BsonTimestamp time) {
-return past.find(current.namespace(), time).isPresent() || (current.table().isEmpty() && Long.compareUnsigned(entry(current.namespace()).loadedAt, time.getValue()) > 0); }
+    /** Whether a read at a time should not try a current routing. No shard can tell that an untracked name was tracked then. */
+    public boolean needsPast(Routing current, BsonTimestamp time) {
+        return past.find(current.namespace(), time).isPresent()
+                || (current.table().isEmpty()
+                        && Long.compareUnsigned(entry(current.namespace()).loadedAt, time.getValue()) > 0);
+    }
 
-private static Routing parse(Namespace namespace, Optional<RoutingTable> old, BsonDocument reply) {
+    private static Routing parse(Namespace namespace, Optional<RoutingTable> old, BsonDocument reply) {
         Optional<DatabasePlacement> database = placement(reply);
         if (!reply.getBoolean("tracked", BsonBoolean.FALSE).getValue()) {
             return new Routing(namespace, database, Optional.empty());

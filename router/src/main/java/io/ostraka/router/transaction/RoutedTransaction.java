@@ -43,7 +43,8 @@ public final class RoutedTransaction {
     private final Set<ShardId> writers = new LinkedHashSet<>();
     private final ReentrantLock lock = new ReentrantLock();
     private ParticipantOptions options;
-    private boolean canPrepare = true; private int steps;
+    private boolean canPrepare = true;
+    private int steps;
     private Optional<CommandException> failure = Optional.empty();
     private volatile State state = State.OPEN;
 

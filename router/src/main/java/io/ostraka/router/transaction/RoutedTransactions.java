@@ -1,13 +1,11 @@
 package io.ostraka.router.transaction;
 
-import java.util.function.Function;
 import io.ostraka.command.transaction.ParticipantOptions;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.MemoryBudget;
-import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
@@ -18,6 +16,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
@@ -38,7 +37,8 @@ public final class RoutedTransactions {
     private final Function<Operation, BsonTimestamp> earliestSnapshot;
     private final Ids ids;
 
-    public RoutedTransactions(Shards shards, Threads threads, Function<Operation, BsonTimestamp> earliestSnapshot, Clock clock, Ids ids) {
+    public RoutedTransactions(
+            Shards shards, Threads threads, Function<Operation, BsonTimestamp> earliestSnapshot, Clock clock, Ids ids) {
         committer = new TransactionCommitter(shards, threads, counters, clock);
         this.earliestSnapshot = earliestSnapshot;
         this.ids = ids;

@@ -2,8 +2,8 @@ package io.ostraka.router.watch;
 
 import static io.ostraka.core.error.ErrorCode.INVALID_RESUME_TOKEN;
 
-import io.ostraka.command.request.AggregateRequest;
-import io.ostraka.command.request.RoutingRequests.GetShardsRequest;
+import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
+import io.ostraka.command.request.read.AggregateRequest;
 import io.ostraka.command.watch.ChangeStreamRequest;
 import io.ostraka.command.watch.ResumeToken;
 import io.ostraka.core.bson.RawBuilder;
@@ -53,7 +53,8 @@ public final class OpenStreams {
             List<RawDocument> stages,
             Optional<BiFunction<RawDocument, Operation, List<RawDocument>>> finish,
             Operation operation) {
-        var _ = services.gather().times().afterClient(operation); Optional<BsonTimestamp> now = watched.start().isPresent() ? Optional.empty() : Optional.of(services.now(0));
+        var _ = services.gather().times().afterClient(operation);
+        Optional<BsonTimestamp> now = watched.start().isPresent() ? Optional.empty() : Optional.of(services.now(0));
         ResumeToken start = watched.start()
                 .orElseGet(() -> ResumeToken.highWater(now.orElseThrow().getValue()));
         if (start.kind() != ResumeToken.Kind.HIGH_WATER && start.shard().isEmpty()) {
@@ -92,7 +93,9 @@ public final class OpenStreams {
         if (start.kind() == ResumeToken.Kind.HIGH_WATER) {
             return start;
         }
-        if (!shard.name().equals(start.shard())) { return start.on(shard.name()); }
+        if (!shard.name().equals(start.shard())) {
+            return start.on(shard.name());
+        }
         return finishedHere && start.fragment() > 0 ? start.before() : start;
     }
 

@@ -1,6 +1,6 @@
 package io.ostraka.router.watch;
 
-import io.ostraka.command.request.ClusterTimeRequests.AdvanceTimeRequest;
+import io.ostraka.command.request.cluster.ClusterTimeRequests.AdvanceTimeRequest;
 import io.ostraka.command.watch.ResumeToken;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;

@@ -1,7 +1,7 @@
 package io.ostraka.router.write;
 
-import io.ostraka.command.request.DeleteRequest;
-import io.ostraka.command.request.DeleteRequest.Statement;
+import io.ostraka.command.request.write.DeleteRequest;
+import io.ostraka.command.request.write.DeleteRequest.Statement;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.routing.Routing;

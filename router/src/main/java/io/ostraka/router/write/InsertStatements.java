@@ -1,6 +1,6 @@
 package io.ostraka.router.write;
 
-import io.ostraka.command.request.InsertRequest;
+import io.ostraka.command.request.write.InsertRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.RoutingTable;

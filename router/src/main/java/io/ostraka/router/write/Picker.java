@@ -1,6 +1,6 @@
 package io.ostraka.router.write;
 
-import io.ostraka.command.request.ShardWriteRequests.HasRunRequest;
+import io.ostraka.command.request.cluster.ShardWriteRequests.HasRunRequest;
 import io.ostraka.command.transaction.RouterTimestamp;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
@@ -102,8 +102,8 @@ public final class Picker {
         Optional<BsonTimestamp> attempt =
                 retryable ? Optional.of(services.gather().times().next()) : Optional.empty();
         // Unlike a plain read, a snapshot waits for a prepared write that would come first in the order.
-boolean snapshot = !operation.isInTransaction() && (order.isPresent() || finds.size() == 1);
-List<ShardRequest> requests = new ArrayList<>(snapshot ? atOneTime(finds, operation) : finds);
+        boolean snapshot = !operation.isInTransaction() && (order.isPresent() || finds.size() == 1);
+        List<ShardRequest> requests = new ArrayList<>(snapshot ? atOneTime(finds, operation) : finds);
         if (attempt.isPresent()) {
             RawDocument hasRun = RouterTimestamp.ATTEMPT.addTo(hasRun(place, operation), attempt.get());
             Stream.concat(targets.stream(), upsertShard.flatMap(Picker::ifValid).stream())
@@ -121,20 +121,18 @@ List<ShardRequest> requests = new ArrayList<>(snapshot ? atOneTime(finds, operat
         Optional<Found> found = first(answers.subList(0, finds.size()), order);
         if (found.isEmpty() && !snapshot && !operation.isInTransaction()) {
             // Only a common snapshot finds a document that a shard key update is moving between shards.
-            found = first(
-                    services.gather()
-                            .ask(
-                                    database,
-                                    atOneTime(finds, operation),
-                                    operation),
-                    order);
+            found = first(services.gather().ask(database, atOneTime(finds, operation), operation), order);
         }
         return new Pick(found, attempt);
     }
 
-    private List<ShardRequest> atOneTime(List<ShardRequest> finds, Operation operation) { ReadTimes times = services.gather().times(); var _ = times.afterClient(operation); return ReadTimes.at(times.next(), finds); }
+    private List<ShardRequest> atOneTime(List<ShardRequest> finds, Operation operation) {
+        ReadTimes times = services.gather().times();
+        var _ = times.afterClient(operation);
+        return ReadTimes.at(times.next(), finds);
+    }
 
-private static Optional<Found> first(List<ShardAnswer> answers, Optional<MergeOrder> order) {
+    private static Optional<Found> first(List<ShardAnswer> answers, Optional<MergeOrder> order) {
         Found best = null;
         for (ShardAnswer answer : answers) {
             RawCursor document = answer.replyOrThrow()

@@ -2,7 +2,7 @@ package io.ostraka.router.write;
 
 import static io.ostraka.core.error.ErrorCode.SHARD_KEY_NOT_FOUND;
 
-import io.ostraka.command.request.FilteredStatement;
+import io.ostraka.command.request.write.FilteredStatement;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;

@@ -1,7 +1,7 @@
 package io.ostraka.router.write;
 
-import io.ostraka.command.request.UpdateRequest;
-import io.ostraka.command.request.UpdateRequest.Statement;
+import io.ostraka.command.request.write.UpdateRequest;
+import io.ostraka.command.request.write.UpdateRequest.Statement;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;

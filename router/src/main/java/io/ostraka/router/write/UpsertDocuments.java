@@ -1,6 +1,6 @@
 package io.ostraka.router.write;
 
-import io.ostraka.command.request.Modification;
+import io.ostraka.command.request.write.Modification;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;

@@ -4,7 +4,7 @@ import io.ostraka.command.admin.ProcessState;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.request.ExplainRequest;
+import io.ostraka.command.request.read.ExplainRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Client;

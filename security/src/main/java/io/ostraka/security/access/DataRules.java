@@ -1,12 +1,12 @@
 package io.ostraka.security.access;
 
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.request.BulkWriteRequest;
-import io.ostraka.command.request.CappedRequest;
-import io.ostraka.command.request.FileMd5Request;
-import io.ostraka.command.request.FindAndModifyRequest;
-import io.ostraka.command.request.RenameRequest;
-import io.ostraka.command.request.Within;
+import io.ostraka.command.request.catalog.CappedRequest;
+import io.ostraka.command.request.catalog.RenameRequest;
+import io.ostraka.command.request.read.FileMd5Request;
+import io.ostraka.command.request.write.BulkWriteRequest;
+import io.ostraka.command.request.write.FindAndModifyRequest;
+import io.ostraka.command.request.write.Within;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;

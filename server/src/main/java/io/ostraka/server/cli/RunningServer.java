@@ -2,7 +2,7 @@ package io.ostraka.server.cli;
 
 import io.ostraka.core.time.Clock;
 import io.ostraka.server.process.StartRefused;
-import io.ostraka.storage.DataFolder;
+import io.ostraka.storage.directory.DataFolder;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

@@ -105,7 +105,7 @@ public final class EmbeddedCluster implements AutoCloseable {
      * Starts a cluster; a write through a router has succeeded when this returns.
      *
      * @throws StartRefused if a port or the folder cannot be used
-     * @throws io.ostraka.storage.FolderRefused if a member's folder cannot be used
+     * @throws io.ostraka.storage.directory.FolderRefused if a member's folder cannot be used
      */
     public static EmbeddedCluster start(ClusterSettings settings) {
         return start(settings, RecentLog.NONE, new ProcessHooks() {

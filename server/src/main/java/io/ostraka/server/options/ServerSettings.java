@@ -160,7 +160,12 @@ public record ServerSettings(
     }
 
     private static OplogTruncator.Limits oplog(Given given) {
-        int megabytes = given.number("oplogSize", OplogTruncator.Limits.defaultMegabytes(Path.of(given.value("dbpath").orElse("/data/db"))), 1, Integer.MAX_VALUE);
+        int megabytes = given.number(
+                "oplogSize",
+                OplogTruncator.Limits.defaultMegabytes(
+                        Path.of(given.value("dbpath").orElse("/data/db"))),
+                1,
+                Integer.MAX_VALUE);
         return OplogTruncator.Limits.ofMegabytes(megabytes)
                 .retaining(given.value("oplogMinRetentionHours")
                         .map(ServerSettings::hours)

@@ -31,8 +31,8 @@ import io.ostraka.sharding.config.ConfigServer;
 import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.sharding.shard.ShardGuard;
 import io.ostraka.sharding.stats.ShardCounters;
-import io.ostraka.storage.Stamp;
 import io.ostraka.storage.StorageResources;
+import io.ostraka.storage.directory.Stamp;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.common.ProcessHooks;
 import java.nio.file.Path;
@@ -221,7 +221,7 @@ public final class MemberProcess implements AutoCloseable {
      * Starts a member; it answers when this returns.
      *
      * @throws StartRefused if a port cannot be listened on
-     * @throws io.ostraka.storage.FolderRefused if the folder cannot be used
+     * @throws io.ostraka.storage.directory.FolderRefused if the folder cannot be used
      */
     public static MemberProcess start(ProcessSettings process, Settings settings) {
         return new MemberProcess(process, settings);

@@ -1,7 +1,7 @@
 package io.ostraka.sharding.catalog;
 
-import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
@@ -40,9 +40,11 @@ public interface CatalogStore {
     void commit(List<Change> changes);
 
     /** Returns the collections as they were at a time, for reading. Its reads throw SnapshotTooOld if that has expired. */
-default CatalogStore at(BsonTimestamp time) { throw ErrorCode.SNAPSHOT_TOO_OLD.because("This catalog keeps no history"); }
+    default CatalogStore at(BsonTimestamp time) {
+        throw ErrorCode.SNAPSHOT_TOO_OLD.because("This catalog keeps no history");
+    }
 
-/** A cluster time after all that were given before. */
+    /** A cluster time after all that were given before. */
     BsonTimestamp tick();
 
     /**

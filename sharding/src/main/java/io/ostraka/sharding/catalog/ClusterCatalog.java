@@ -1,6 +1,5 @@
 package io.ostraka.sharding.catalog;
 
-import org.bson.BsonTimestamp;
 import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.DATABASE_DIFFER_CASE;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
@@ -27,6 +26,7 @@ import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
+import org.bson.BsonTimestamp;
 
 /**
  * Who owns what, and the only place where that changes. Shards and databases are read from the store each time;
@@ -56,9 +56,11 @@ public final class ClusterCatalog {
     }
 
     /** Returns the catalog of a past time, for reading. */
-public ClusterCatalog at(BsonTimestamp time) { return new ClusterCatalog(store.at(time), changelog, clock, ids); }
+    public ClusterCatalog at(BsonTimestamp time) {
+        return new ClusterCatalog(store.at(time), changelog, clock, ids);
+    }
 
-/** Since when what is where. */
+    /** Since when what is where. */
     public PlacementHistory history() {
         return history;
     }

@@ -1,10 +1,9 @@
 package io.ostraka.sharding.catalog;
 
-import io.ostraka.core.error.ErrorCode;
-import java.util.function.Supplier;
 import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -43,7 +43,8 @@ public final class MemberStore implements CatalogStore {
     private final HybridClock clusterClock;
     private final Clock clock;
     private final Operation duty;
-    private final AtomicLong lastTick = new AtomicLong(); private Supplier<View> snapshots;
+    private final AtomicLong lastTick = new AtomicLong();
+    private Supplier<View> snapshots;
 
     /** @param duty what its commits are part of: killed when the member stops leading, as what was evaluated then is not true any more */
     public MemberStore(
@@ -60,14 +61,23 @@ public final class MemberStore implements CatalogStore {
         this.format = format;
         this.clusterClock = clusterClock;
         this.clock = clock;
-        this.duty = duty; snapshots = views::open; }
+        this.duty = duty;
+        snapshots = views::open;
+    }
 
-@Override
-public CatalogStore at(BsonTimestamp time) {
-if (Long.compareUnsigned(views.time(), time.getValue()) < 0) { clusterClock.heard(time, true); atomicWrite.noop(operation()); }
-MemberStore past = new MemberStore(views, collectionWriter, atomicWrite, format, clusterClock, clock, duty);
-past.snapshots = () -> views.at(time.getValue()).orElseThrow(() -> ErrorCode.SNAPSHOT_TOO_OLD.because("The config servers no longer have the routing table of time (%d, %d). Start a new snapshot, or raise their minSnapshotHistoryWindowInSeconds.", time.getValue() >>> 32, Integer.toUnsignedLong(time.getInc())));
-return past; }
+    @Override
+    public CatalogStore at(BsonTimestamp time) {
+        if (Long.compareUnsigned(views.time(), time.getValue()) < 0) {
+            clusterClock.heard(time, true);
+            atomicWrite.noop(operation());
+        }
+        MemberStore past = new MemberStore(views, collectionWriter, atomicWrite, format, clusterClock, clock, duty);
+        past.snapshots = () -> views.at(time.getValue())
+                .orElseThrow(() -> ErrorCode.SNAPSHOT_TOO_OLD.because(
+                        "The config servers no longer have the routing table of time (%d, %d). Start a new snapshot, or raise their minSnapshotHistoryWindowInSeconds.",
+                        time.getValue() >>> 32, Integer.toUnsignedLong(time.getInc())));
+        return past;
+    }
 
     /** Makes the capped collections there must be; nothing where they are. */
     public void prepare() {

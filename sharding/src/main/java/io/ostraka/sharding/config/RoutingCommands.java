@@ -1,19 +1,19 @@
 package io.ostraka.sharding.config;
 
-import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
-import io.ostraka.command.request.RoutingRequests.CreateDatabaseRequest;
-import io.ostraka.command.request.RoutingRequests.GetDatabaseRequest;
-import io.ostraka.command.request.RoutingRequests.GetRoutingRequest;
-import io.ostraka.command.request.RoutingRequests.GetShardsRequest;
-import io.ostraka.command.request.RoutingRequests.RouterPingRequest;
+import io.ostraka.command.request.cluster.RoutingRequests.CreateDatabaseRequest;
+import io.ostraka.command.request.cluster.RoutingRequests.GetDatabaseRequest;
+import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
+import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
+import io.ostraka.command.request.cluster.RoutingRequests.RouterPingRequest;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ChunkCodec;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.CatalogStore;
+import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ShardRow;
@@ -92,8 +92,9 @@ final class RoutingCommands {
 
     private BsonDocument routing(GetRoutingRequest request, Operation operation) {
         services.store().checkPresent();
-        ClusterCatalog catalog = request.at().map(services.catalog()::at).orElseGet(services::catalog); BsonDocument reply = new BsonDocument(); catalog.database(request.namespace().database())
-                .ifPresent(row -> reply.append("database", brief(row)));
+        ClusterCatalog catalog = request.at().map(services.catalog()::at).orElseGet(services::catalog);
+        BsonDocument reply = new BsonDocument();
+        catalog.database(request.namespace().database()).ifPresent(row -> reply.append("database", brief(row)));
         Optional<RoutingTable> table = catalog.table(request.namespace());
         reply.append("tracked", BsonBoolean.valueOf(table.isPresent()));
         if (table.isEmpty()) {

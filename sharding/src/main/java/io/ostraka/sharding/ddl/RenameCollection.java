@@ -63,7 +63,11 @@ public final class RenameCollection extends LinearCoordinator<RenameCollection.S
         RESERVE,
         COMMIT,
         RENAME,
-        TELL, UNBLOCK, RELEASE, DONE }
+        TELL,
+        UNBLOCK,
+        RELEASE,
+        DONE
+    }
 
     private final Namespace from;
     private final Namespace to;
@@ -74,7 +78,7 @@ public final class RenameCollection extends LinearCoordinator<RenameCollection.S
     /** Why it was stopped, as a reply. */
     private BsonDocument error;
 
-private boolean ordered;
+    private boolean ordered;
 
     /**
      * A rename to be begun.
@@ -113,19 +117,25 @@ private boolean ordered;
     }
 
     /** Sets whether all shards block writes until the rename event is written. Earlier releases cannot. */
-public RenameCollection ordered(boolean blocks) { ordered = blocks; return this; }
+    public RenameCollection ordered(boolean blocks) {
+        ordered = blocks;
+        return this;
+    }
 
-public static RenameCollection of(BsonDocument stored) {
+    public static RenameCollection of(BsonDocument stored) {
         List<ShardId> shards = ShardNames.of(stored.getArray("shards"));
         return new RenameCollection(
-                Namespace.parse(stored.getDocument("_id").getString("ns").getValue()),
-                Namespace.parse(stored.getString("to").getValue()),
-                stored.getBinary("uuid").asUuid(),
-                shards,
-                Optional.ofNullable(stored.getDocument("reservation", null)).map(Reservation::of),
-                Optional.ofNullable(stored.getBinary("replaced", null)).map(BsonBinary::asUuid),
-                State.valueOf(stored.getString("state").getValue()),
-                stored.getDocument("error", new BsonDocument())).ordered(stored.getBoolean("ordered", BsonBoolean.FALSE).getValue());
+                        Namespace.parse(
+                                stored.getDocument("_id").getString("ns").getValue()),
+                        Namespace.parse(stored.getString("to").getValue()),
+                        stored.getBinary("uuid").asUuid(),
+                        shards,
+                        Optional.ofNullable(stored.getDocument("reservation", null))
+                                .map(Reservation::of),
+                        Optional.ofNullable(stored.getBinary("replaced", null)).map(BsonBinary::asUuid),
+                        State.valueOf(stored.getString("state").getValue()),
+                        stored.getDocument("error", new BsonDocument()))
+                .ordered(stored.getBoolean("ordered", BsonBoolean.FALSE).getValue());
     }
 
     @Override
@@ -146,7 +156,8 @@ public static RenameCollection of(BsonDocument stored) {
                 .append("to", new BsonString(to.toString()))
                 .append("uuid", new BsonBinary(uuid))
                 .append("shards", ShardNames.toBson(shards))
-                .append("ordered", BsonBoolean.valueOf(ordered)).append("error", error);
+                .append("ordered", BsonBoolean.valueOf(ordered))
+                .append("error", error);
         reservation.ifPresent(name -> stored.append("reservation", name.toBson()));
         replaced.ifPresent(old -> stored.append("replaced", new BsonBinary(old)));
         return stored;
@@ -165,7 +176,8 @@ public static RenameCollection of(BsonDocument stored) {
         return switch (done) {
             case SETTLE -> replaced.isPresent() ? State.CLEAR : reservation.isPresent() ? State.RESERVE : State.COMMIT;
             case CLEAR -> State.COMMIT;
-            case TELL -> ordered ? State.UNBLOCK : State.DONE; case UNBLOCK -> State.DONE;
+            case TELL -> ordered ? State.UNBLOCK : State.DONE;
+            case UNBLOCK -> State.DONE;
             case NEW, RENAME, RESERVE, COMMIT, RELEASE, DONE -> super.after(done);
         };
     }
@@ -194,7 +206,10 @@ public static RenameCollection of(BsonDocument stored) {
             case RESERVE -> reserve(reservation.orElseThrow());
             case COMMIT -> new Effect.Rename("commit", from, to, uuid, replaced);
             case RENAME ->
-                Effect.Call.toAll("rename", shards.subList(0, shards.size() - 1), command(/* unseen= */ true, ordered)); case UNBLOCK -> Effect.Call.toAll("unblock", shards.subList(0, shards.size() - 1), command(/* unseen= */ true, false)); case TELL -> Effect.Call.toAll("tell", List.of(shards.getLast()), command(/* unseen= */ false, false));
+                Effect.Call.toAll("rename", shards.subList(0, shards.size() - 1), command(/* unseen= */ true, ordered));
+            case UNBLOCK ->
+                Effect.Call.toAll("unblock", shards.subList(0, shards.size() - 1), command(/* unseen= */ true, false));
+            case TELL -> Effect.Call.toAll("tell", List.of(shards.getLast()), command(/* unseen= */ false, false));
             case RELEASE -> release(reservation.orElseThrow());
         };
     }

@@ -13,7 +13,7 @@ import io.ostraka.sharding.shard.ConfigLink;
 import io.ostraka.sharding.shard.PlacementRefresher;
 import io.ostraka.sharding.shard.RangeDeleter;
 import io.ostraka.sharding.stats.ShardCounters;
-import io.ostraka.storage.DataFolder;
+import io.ostraka.storage.directory.DataFolder;
 import io.ostraka.wire.client.ClusterClient;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;

@@ -172,7 +172,8 @@ public final class DdlRequests {
             UUID uuid,
             Optional<UUID> reserved,
             Optional<UUID> replaced,
-            boolean unseen, boolean hold) {
+            boolean unseen,
+            boolean hold) {
         public static final String NAME = "_shardsvrRenameCollection";
 
         public static RenameCollectionRequest parse(Fields fields) {
@@ -182,7 +183,8 @@ public final class DdlRequests {
                     fields.requiredValue("uuid").asBinary().asUuid(),
                     fields.value("reserved").map(value -> value.asBinary().asUuid()),
                     fields.value("replaced").map(value -> value.asBinary().asUuid()),
-                    fields.bool("unseen", false), fields.bool("hold", false));
+                    fields.bool("unseen", false),
+                    fields.bool("hold", false));
         }
 
         public BsonDocument toBson() {
@@ -190,7 +192,10 @@ public final class DdlRequests {
                     .append("to", new BsonString(to.toString()))
                     .append("uuid", new BsonBinary(uuid));
             reserved.ifPresent(value -> command.append("reserved", new BsonBinary(value)));
-            replaced.ifPresent(value -> command.append("replaced", new BsonBinary(value))); if (hold) { command.append("hold", BsonBoolean.TRUE); }
+            replaced.ifPresent(value -> command.append("replaced", new BsonBinary(value)));
+            if (hold) {
+                command.append("hold", BsonBoolean.TRUE);
+            }
             if (unseen) {
                 command.append("unseen", BsonBoolean.TRUE);
             }

@@ -3,7 +3,7 @@ package io.ostraka.sharding.reshard;
 import static io.ostraka.core.error.ErrorCode.RESHARDING_CRITICAL_SECTION_TIMEOUT;
 import static io.ostraka.core.error.ErrorCode.RESHARD_COLLECTION_ABORTED;
 
-import io.ostraka.command.request.RoutingRequests.GetShardsRequest;
+import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRanges;

@@ -3,7 +3,7 @@ package io.ostraka.sharding.shard;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
-import io.ostraka.command.request.ShardWriteRequests.HasRunRequest;
+import io.ostraka.command.request.cluster.ShardWriteRequests.HasRunRequest;
 import io.ostraka.node.session.SessionWriter;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;

@@ -7,7 +7,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
-import io.ostraka.command.request.ShardWriteRequests.CreateLikeRequest;
+import io.ostraka.command.request.cluster.ShardWriteRequests.CreateLikeRequest;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -318,9 +318,10 @@ public final class PlacementCommands {
         Namespace to = request.to();
         if (isHere(request.namespace(), request.uuid())) {
             if (request.hold()) {
-// Learning of the rename blocks the collection, and the block survives the new name.
-var _ = refresher.refresh(request.namespace(), operation); }
-// What has the name here is reserved for this, or the client wants it dropped.
+                // Learning of the rename blocks the collection, and the block survives the new name.
+                var _ = refresher.refresh(request.namespace(), operation);
+            }
+            // What has the name here is reserved for this, or the client wants it dropped.
             writer(request.unseen()).rename(request.namespace(), to, true, operation);
         } else if (request.replaced().filter(old -> isHere(to, old)).isPresent()) {
             boolean ignored =
@@ -332,7 +333,11 @@ var _ = refresher.refresh(request.namespace(), operation); }
                 .filter(found ->
                         !found.equals(request.uuid()) && !request.reserved().equals(Optional.of(found)));
         refresher.forget(request.namespace());
-        refresher.forget(to); if (request.hold() && isHere(to, request.uuid())) { return new BsonDocument(); } boolean hasName = refresher
+        refresher.forget(to);
+        if (request.hold() && isHere(to, request.uuid())) {
+            return new BsonDocument();
+        }
+        boolean hasName = refresher
                 .refreshAndRelease(to, operation)
                 .table()
                 .filter(table -> table.head().uuid().equals(request.uuid()))

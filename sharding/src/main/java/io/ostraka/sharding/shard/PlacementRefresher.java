@@ -1,7 +1,7 @@
 package io.ostraka.sharding.shard;
 
 import io.ostraka.command.admin.RefreshCounters;
-import io.ostraka.command.request.RoutingRequests.GetRoutingRequest;
+import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;

@@ -1,18 +1,17 @@
 package io.ostraka.sharding.shard;
 
-import io.ostraka.command.request.RoutingRequests.GetRoutingRequest;
-import org.bson.BsonTimestamp;
-import io.ostraka.core.placement.PastPlacements;
 import static io.ostraka.core.error.ErrorCode.RESHARD_COLLECTION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
 import static io.ostraka.core.error.ErrorCode.STALE_DB_VERSION;
 
-import io.ostraka.command.request.RoutingRequests.GetDatabaseRequest;
+import io.ostraka.command.request.cluster.RoutingRequests.GetDatabaseRequest;
+import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
+import io.ostraka.core.placement.PastPlacements;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
@@ -34,6 +33,7 @@ import java.util.function.Supplier;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
+import org.bson.BsonTimestamp;
 
 /**
  * Lets an operation run only under the placement it was sent with. A request that knows less than this shard is
@@ -53,7 +53,9 @@ public final class ShardGuard implements PlacementGuard {
 
     private static final Set<String> WRITES = Set.of("insert", "update", "delete", "findAndModify", "bulkWrite");
 
-    private final boolean ofConfigServer; private final PastPlacements<Optional<Ownership>> past = new PastPlacements<>(ownership -> ownership.map(each -> each.owned().asList().size()).orElse(0));
+    private final boolean ofConfigServer;
+    private final PastPlacements<Optional<Ownership>> past = new PastPlacements<>(
+            ownership -> ownership.map(each -> each.owned().asList().size()).orElse(0));
     private final CompletableFuture<Parts> first = new CompletableFuture<>();
     private volatile Parts parts;
     private final Map<String, BsonDocument> databases = new ConcurrentHashMap<>();
@@ -357,9 +359,15 @@ public final class ShardGuard implements PlacementGuard {
         return stale(collection.namespace(), received, mine);
     }
 
-@Override
-public Optional<Ownership> ownershipAt(Operation operation, Namespace namespace, BsonTimestamp time) { return past.get(namespace, time, () -> {
-BsonDocument reply = parts().config().ask(new GetRoutingRequest(namespace, Optional.empty(), Optional.of(time)).toBson(), operation);
-ShardId shard = parts().identity().get().orElseThrow().shard();
-return KnownPlacement.of(namespace, reply, Optional.empty()).table().map(table -> Ownership.of(table.key(), table.versionOf(shard), table.rangesOf(shard))); }); }
+    @Override
+    public Optional<Ownership> ownershipAt(Operation operation, Namespace namespace, BsonTimestamp time) {
+        return past.get(namespace, time, () -> {
+            BsonDocument reply = parts().config()
+                    .ask(new GetRoutingRequest(namespace, Optional.empty(), Optional.of(time)).toBson(), operation);
+            ShardId shard = parts().identity().get().orElseThrow().shard();
+            return KnownPlacement.of(namespace, reply, Optional.empty())
+                    .table()
+                    .map(table -> Ownership.of(table.key(), table.versionOf(shard), table.rangesOf(shard)));
+        });
+    }
 }

@@ -1,6 +1,6 @@
 package io.ostraka.sharding.transaction;
 
-import io.ostraka.command.request.RoutingRequests.GetShardsRequest;
+import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;

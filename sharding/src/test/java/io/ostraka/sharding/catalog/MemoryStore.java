@@ -1,8 +1,7 @@
 package io.ostraka.sharding.catalog;
 
-import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.storage.Stamp;
+import io.ostraka.core.format.DataFormat;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,57 +1,91 @@
 package io.ostraka.storage.undo;
 
-import io.ostraka.storage.Keys;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 import io.ostraka.storage.Family;
-import java.util.Arrays;
-import org.jspecify.annotations.NullMarked;
-import io.ostraka.storage.Rows;
+import io.ostraka.storage.Keys;
 import io.ostraka.storage.Layer;
 import io.ostraka.storage.ReadView;
+import io.ostraka.storage.Rows;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
 /** Lists the keys of a range that have an undo record in any of several buckets. Not thread-safe. */
 @NullMarked
 final class UndoKeys implements Layer.KeyCursor {
-private final Family family;
-private final List<Bucket> buckets;
+    private final Family family;
+    private final List<Bucket> buckets;
 
-UndoKeys(ReadView snapshot, List<Long> buckets, Family family, byte[] from, byte[] to) {
-this.family = family;
-this.buckets = buckets.stream().map(id -> new Bucket(id, snapshot.rows(Family.UNDO, UndoRecords.start(id, family, from), UndoRecords.start(id, family, to)))).toList(); }
+    UndoKeys(ReadView snapshot, List<Long> buckets, Family family, byte[] from, byte[] to) {
+        this.family = family;
+        this.buckets = buckets.stream()
+                .map(id -> new Bucket(
+                        id,
+                        snapshot.rows(
+                                Family.UNDO, UndoRecords.start(id, family, from), UndoRecords.start(id, family, to))))
+                .toList();
+    }
 
-@Override
-public byte @Nullable [] nearest(byte[] key, boolean inclusive, boolean backwards) {
-byte[] nearest = null;
-for (Bucket bucket : buckets) {
-byte[] found = bucket.nearest(key, inclusive, backwards);
-if (found != null && (nearest == null || Keys.precedes(found, nearest, backwards))) { nearest = found; } }
-return nearest; }
+    @Override
+    public byte @Nullable [] nearest(byte[] key, boolean inclusive, boolean backwards) {
+        byte[] nearest = null;
+        for (Bucket bucket : buckets) {
+            byte[] found = bucket.nearest(key, inclusive, backwards);
+            if (found != null && (nearest == null || Keys.precedes(found, nearest, backwards))) {
+                nearest = found;
+            }
+        }
+        return nearest;
+    }
 
-@Override
-public void close() { buckets.forEach(bucket -> bucket.rows.close()); }
+    @Override
+    public void close() {
+        buckets.forEach(bucket -> bucket.rows.close());
+    }
 
-/** Remembers its last seek, so that a scan over unchanged keys needs no further one. */
-private final class Bucket {
-private final long id;
-private final Rows rows;
-private byte @Nullable [] sought;
-private boolean soughtBackwards;
-private byte @Nullable [] found;
+    /** Remembers its last seek, so that a scan over unchanged keys needs no further one. */
+    private final class Bucket {
+        private final long id;
+        private final Rows rows;
+        private byte @Nullable [] sought;
+        private boolean soughtBackwards;
+        private byte @Nullable [] found;
 
-Bucket(long id, Rows rows) { this.id = id; this.rows = rows; }
+        Bucket(long id, Rows rows) {
+            this.id = id;
+            this.rows = rows;
+        }
 
-byte @Nullable [] nearest(byte[] key, boolean inclusive, boolean backwards) {
-boolean known = sought != null && soughtBackwards == backwards && Keys.precedes(sought, key, backwards) && (found == null || Keys.precedes(key, found, backwards));
-if (!known) { sought = key; soughtBackwards = backwards; found = backwards ? before(key, inclusive) : after(key, inclusive); }
-return found; }
+        byte @Nullable [] nearest(byte[] key, boolean inclusive, boolean backwards) {
+            boolean known = sought != null
+                    && soughtBackwards == backwards
+                    && Keys.precedes(sought, key, backwards)
+                    && (found == null || Keys.precedes(key, found, backwards));
+            if (!known) {
+                sought = key;
+                soughtBackwards = backwards;
+                found = backwards ? before(key, inclusive) : after(key, inclusive);
+            }
+            return found;
+        }
 
-private byte @Nullable [] after(byte[] key, boolean inclusive) {
-byte[] next = current(rows.seek(UndoRecords.start(id, family, key)));
-return next != null && Arrays.compareUnsigned(next, key) < (inclusive ? 0 : 1) ? current(rows.seek(UndoRecords.key(id, family, next, -1))) : next; }
+        private byte @Nullable [] after(byte[] key, boolean inclusive) {
+            byte[] next = current(rows.seek(UndoRecords.start(id, family, key)));
+            return next != null && Arrays.compareUnsigned(next, key) < (inclusive ? 0 : 1)
+                    ? current(rows.seek(UndoRecords.key(id, family, next, -1)))
+                    : next;
+        }
 
-private byte @Nullable [] before(byte[] key, boolean inclusive) {
-byte[] bound = UndoRecords.start(id, family, key);
-byte[] next = current(rows.seek(bound));
-return next != null && Arrays.compareUnsigned(next, key) < (inclusive ? 1 : 0) ? next : current(rows.seekBack(bound)); }
+        private byte @Nullable [] before(byte[] key, boolean inclusive) {
+            byte[] bound = UndoRecords.start(id, family, key);
+            byte[] next = current(rows.seek(bound));
+            return next != null && Arrays.compareUnsigned(next, key) < (inclusive ? 1 : 0)
+                    ? next
+                    : current(rows.seekBack(bound));
+        }
 
-private byte @Nullable [] current(boolean valid) { return valid ? UndoRecords.versionedKey(rows.key()) : null; } } }
+        private byte @Nullable [] current(boolean valid) {
+            return valid ? UndoRecords.versionedKey(rows.key()) : null;
+        }
+    }
+}

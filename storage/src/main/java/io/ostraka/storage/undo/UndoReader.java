@@ -1,97 +1,141 @@
 package io.ostraka.storage.undo;
 
+import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
-import java.util.ArrayList;
 import io.ostraka.storage.Layer;
 import io.ostraka.storage.ReadView;
-import java.util.Deque;
-import org.jspecify.annotations.Nullable;
 import io.ostraka.storage.Rows;
 import java.util.ArrayDeque;
-import io.ostraka.storage.Family;
-import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.NullMarked;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntToLongFunction;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
 /** Reads the values that keys had at a past cluster time. It lives as long as its snapshot. Thread-safe. */
 @NullMarked
 public final class UndoReader {
-/** Stands for the last record number of a collection that has not changed since the time. */
-public static final long UNCHANGED = -1;
+    /** Stands for the last record number of a collection that has not changed since the time. */
+    public static final long UNCHANGED = -1;
 
-private final ReadView snapshot;
-private final List<Long> buckets;
-private final long time;
-private final Rows records;
+    private final ReadView snapshot;
+    private final List<Long> buckets;
+    private final long time;
+    private final Rows records;
 
-/** Opens the {@code buckets} that hold the writes applied after {@code time}, oldest first. */
-public UndoReader(ReadView snapshot, List<Long> buckets, long time) {
-this.snapshot = snapshot; this.buckets = buckets; this.time = time;
-records = snapshot.rows(Family.UNDO, UndoRecords.start(0), UndoRecords.start(-1)); }
+    /** Opens the {@code buckets} that hold the writes applied after {@code time}, oldest first. */
+    public UndoReader(ReadView snapshot, List<Long> buckets, long time) {
+        this.snapshot = snapshot;
+        this.buckets = buckets;
+        this.time = time;
+        records = snapshot.rows(Family.UNDO, UndoRecords.start(0), UndoRecords.start(-1));
+    }
 
-/** Whether a key that existed at the time has been written since. */
-public synchronized boolean changed(Family family, byte[] key) {
-return buckets.stream().anyMatch(bucket -> seek(bucket, family, key, time + 1)); }
+    /** Whether a key that existed at the time has been written since. */
+    public synchronized boolean changed(Family family, byte[] key) {
+        return buckets.stream().anyMatch(bucket -> seek(bucket, family, key, time + 1));
+    }
 
-/** Returns a key's value at the time, or null. */
-public byte @Nullable [] get(Family family, byte[] key) { return get(family, key, () -> snapshot.get(family, key)); }
+    /** Returns a key's value at the time, or null. */
+    public byte @Nullable [] get(Family family, byte[] key) {
+        return get(family, key, () -> snapshot.get(family, key));
+    }
 
-private synchronized byte @Nullable [] get(Family family, byte[] key, Layer.Below current) {
-// Holds keys, not values: a chain of large deltas may not fit in memory.
-Deque<byte[]> deltas = new ArrayDeque<>();
-for (long bucket : buckets) {
-for (boolean found = seek(bucket, family, key, time + 1); found; found = records.next() && isOn(bucket, family, key)) {
-byte[] stored = records.value();
-if (!UndoRecords.isDelta(stored)) { return undo(deltas, UndoRecords.undo(stored, null)); }
-deltas.push(records.key()); } }
-return undo(deltas, current.value()); }
+    private synchronized byte @Nullable [] get(Family family, byte[] key, Layer.Below current) {
+        // Holds keys, not values: a chain of large deltas may not fit in memory.
+        Deque<byte[]> deltas = new ArrayDeque<>();
+        for (long bucket : buckets) {
+            for (boolean found = seek(bucket, family, key, time + 1);
+                    found;
+                    found = records.next() && isOn(bucket, family, key)) {
+                byte[] stored = records.value();
+                if (!UndoRecords.isDelta(stored)) {
+                    return undo(deltas, UndoRecords.undo(stored, null));
+                }
+                deltas.push(records.key());
+            }
+        }
+        return undo(deltas, current.value());
+    }
 
-private byte @Nullable [] undo(Deque<byte[]> newestFirst, byte @Nullable [] latest) {
-byte[] value = latest;
-for (byte[] key : newestFirst) { value = UndoRecords.undo(snapshot.stored(Family.UNDO, key), value); }
-return value; }
+    private byte @Nullable [] undo(Deque<byte[]> newestFirst, byte @Nullable [] latest) {
+        byte[] value = latest;
+        for (byte[] key : newestFirst) {
+            value = UndoRecords.undo(snapshot.stored(Family.UNDO, key), value);
+        }
+        return value;
+    }
 
-/** Whether a transaction that committed by the time wrote a key, although this member applied it later. */
-private synchronized boolean wasBackdated(Family family, byte[] key) {
-return buckets.stream().anyMatch(bucket -> seek(bucket, family, key, 0) && Long.compareUnsigned(UndoRecords.time(records.key()), time) <= 0); }
+    /** Whether a transaction that committed by the time wrote a key, although this member applied it later. */
+    private synchronized boolean wasBackdated(Family family, byte[] key) {
+        return buckets.stream()
+                .anyMatch(bucket -> seek(bucket, family, key, 0)
+                        && Long.compareUnsigned(UndoRecords.time(records.key()), time) <= 0);
+    }
 
-private boolean seek(long bucket, Family family, byte[] key, long from) {
-return records.seek(UndoRecords.key(bucket, family, key, from)) && isOn(bucket, family, key); }
+    private boolean seek(long bucket, Family family, byte[] key, long from) {
+        return records.seek(UndoRecords.key(bucket, family, key, from)) && isOn(bucket, family, key);
+    }
 
-private boolean isOn(long bucket, Family family, byte[] key) {
-return Arrays.equals(records.key(), UndoRecords.key(bucket, family, key, UndoRecords.time(records.key()))); }
+    private boolean isOn(long bucket, Family family, byte[] key) {
+        return Arrays.equals(records.key(), UndoRecords.key(bucket, family, key, UndoRecords.time(records.key())));
+    }
 
-/** Lists the keys of a range that have been written since the time. */
-public List<byte[]> changedKeys(Family family, byte[] from, byte[] to) {
-List<byte[]> keys = new ArrayList<>();
-try (UndoKeys cursor = new UndoKeys(snapshot, buckets, family, from, to)) {
-for (byte[] key = cursor.nearest(from, true, false); key != null; key = cursor.nearest(key, false, false)) {
-if (changed(family, key)) { keys.add(key); } } }
-return keys; }
+    /** Lists the keys of a range that have been written since the time. */
+    public List<byte[]> changedKeys(Family family, byte[] from, byte[] to) {
+        List<byte[]> keys = new ArrayList<>();
+        try (UndoKeys cursor = new UndoKeys(snapshot, buckets, family, from, to)) {
+            for (byte[] key = cursor.nearest(from, true, false); key != null; key = cursor.nearest(key, false, false)) {
+                if (changed(family, key)) {
+                    keys.add(key);
+                }
+            }
+        }
+        return keys;
+    }
 
-/**
- * Returns the store as it was at the time.
- *
- * @param lastRecord maps the ident of a collection or index to the collection's highest record number at the time, or to
- *     {@link #UNCHANGED}. Appended records and their index entries have no undo records, and are hidden by their number.
- */
-public ReadView view(IntToLongFunction lastRecord) {
-Map<Integer, Long> known = new ConcurrentHashMap<>();
-return snapshot.under(new Layer() {
-private long lastRecordOf(byte[] key) { return known.computeIfAbsent(Keys.getInt(key, 0), lastRecord::applyAsLong); }
+    /**
+     * Returns the store as it was at the time.
+     *
+     * @param lastRecord maps the ident of a collection or index to the collection's highest record number at the time, or to
+     *     {@link #UNCHANGED}. Appended records and their index entries have no undo records, and are hidden by their number.
+     */
+    public ReadView view(IntToLongFunction lastRecord) {
+        Map<Integer, Long> known = new ConcurrentHashMap<>();
+        return snapshot.under(new Layer() {
+            private long lastRecordOf(byte[] key) {
+                return known.computeIfAbsent(Keys.getInt(key, 0), lastRecord::applyAsLong);
+            }
 
-@Override
-public boolean covers(Family family, byte[] key) {
-return switch (family) { case RECORDS, INDEX -> lastRecordOf(key) != UNCHANGED; case META -> true; case OPLOG, UNDO -> false; }; }
+            @Override
+            public boolean covers(Family family, byte[] key) {
+                return switch (family) {
+                    case RECORDS, INDEX -> lastRecordOf(key) != UNCHANGED;
+                    case META -> true;
+                    case OPLOG, UNDO -> false;
+                };
+            }
 
-@Override
-public boolean hides(Family family, byte[] key) { return family != Family.META && Keys.getLong(key, key.length - Long.BYTES) > lastRecordOf(key); }
+            @Override
+            public boolean hides(Family family, byte[] key) {
+                return family != Family.META && Keys.getLong(key, key.length - Long.BYTES) > lastRecordOf(key);
+            }
 
-@Override
-public byte @Nullable [] get(Family family, byte[] key, Below below) {
-return hides(family, key) && !wasBackdated(family, key) ? null : UndoReader.this.get(family, key, below); }
+            @Override
+            public byte @Nullable [] get(Family family, byte[] key, Below below) {
+                return hides(family, key) && !wasBackdated(family, key)
+                        ? null
+                        : UndoReader.this.get(family, key, below);
+            }
 
-@Override
-public KeyCursor keys(Family family, byte[] from, byte[] to) { return new UndoKeys(snapshot, buckets, family, from, to); } }); } }
+            @Override
+            public KeyCursor keys(Family family, byte[] from, byte[] to) {
+                return new UndoKeys(snapshot, buckets, family, from, to);
+            }
+        });
+    }
+}

@@ -1,6 +1,5 @@
 package io.ostraka.node.command.analyzer;
 
-import io.ostraka.core.format.DataFormat;
 import static io.ostraka.command.dispatch.CommandRequirements.Kind.READ;
 import static io.ostraka.command.dispatch.CommandRequirements.Kind.WRITE;
 
@@ -12,6 +11,7 @@ import io.ostraka.command.sampling.AnalyzerSettings;
 import io.ostraka.command.sampling.SampleBatch;
 import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
@@ -40,8 +40,6 @@ public final class AnalyzerCommands {
     /** The {@code $listSampledQueries} stage. */
     public static final SourceStage LIST_STAGE = (opened, namespace, options, operation) ->
             SampleStore.list(opened.view(), AnalyzerRequests.listed(namespace, options), operation);
-
-
 
     private final SnapshotOpener opener;
     private final Views views;

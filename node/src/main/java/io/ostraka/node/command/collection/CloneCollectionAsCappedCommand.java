@@ -4,8 +4,8 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.command.dispatch.DeclaredCommand;
-import io.ostraka.command.request.Bypass;
-import io.ostraka.command.request.CappedRequest;
+import io.ostraka.command.request.catalog.CappedRequest;
+import io.ostraka.command.request.write.Bypass;
 import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;

@@ -7,8 +7,8 @@ import static io.ostraka.core.error.ErrorCode.INVALID_INDEX_SPECIFICATION_OPTION
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
-import io.ostraka.command.request.CollModRequest;
-import io.ostraka.command.request.CreateRequest;
+import io.ostraka.command.request.catalog.CollModRequest;
+import io.ostraka.command.request.catalog.CreateRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.query.index.IndexDefinition;

@@ -1,7 +1,7 @@
 package io.ostraka.node.command.collection;
 
 import io.ostraka.command.dispatch.DeclaredCommand;
-import io.ostraka.command.request.CappedRequest;
+import io.ostraka.command.request.catalog.CappedRequest;
 import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;

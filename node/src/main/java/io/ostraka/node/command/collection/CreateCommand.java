@@ -4,7 +4,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 
 import io.ostraka.command.dispatch.DeclaredCommand;
-import io.ostraka.command.request.CreateRequest;
+import io.ostraka.command.request.catalog.CreateRequest;
 import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;

@@ -2,7 +2,7 @@ package io.ostraka.node.command.collection;
 
 import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.dispatch.DeclaredCommand;
-import io.ostraka.command.request.ListCollectionsRequest;
+import io.ostraka.command.request.catalog.ListCollectionsRequest;
 import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;

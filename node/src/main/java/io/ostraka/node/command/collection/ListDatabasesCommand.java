@@ -1,7 +1,7 @@
 package io.ostraka.node.command.collection;
 
 import io.ostraka.command.dispatch.DeclaredCommand;
-import io.ostraka.command.request.ListDatabasesRequest;
+import io.ostraka.command.request.catalog.ListDatabasesRequest;
 import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;

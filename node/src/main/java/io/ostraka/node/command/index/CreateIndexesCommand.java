@@ -1,7 +1,7 @@
 package io.ostraka.node.command.index;
 
 import io.ostraka.command.dispatch.DeclaredCommand;
-import io.ostraka.command.request.CreateIndexesRequest;
+import io.ostraka.command.request.catalog.CreateIndexesRequest;
 import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;

@@ -3,7 +3,7 @@ package io.ostraka.node.command.index;
 import static io.ostraka.core.error.ErrorCode.INDEX_NOT_FOUND;
 
 import io.ostraka.command.dispatch.DeclaredCommand;
-import io.ostraka.command.request.DropIndexesRequest;
+import io.ostraka.command.request.catalog.DropIndexesRequest;
 import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;

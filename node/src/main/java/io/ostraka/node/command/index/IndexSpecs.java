@@ -1,8 +1,8 @@
 package io.ostraka.node.command.index;
 
-import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -38,7 +38,9 @@ public final class IndexSpecs {
                 throw ErrorCode.INVALID_OPTIONS.because(
                         "%s is a time-series collection, which can have neither unique nor text indexes", namespace);
             }
-            if (definition.unique() && !definition.isOrdered() && !DataFormat.UNIQUE_UNORDERED_INDEXES.isAllowedIn(formatVersion)) {
+            if (definition.unique()
+                    && !definition.isOrdered()
+                    && !DataFormat.UNIQUE_UNORDERED_INDEXES.isAllowedIn(formatVersion)) {
                 throw ErrorCode.CANNOT_CREATE_INDEX.because(
                         "Unique text and geospatial indexes need data format 2; finish the upgrade of this replica set first");
             }

@@ -4,7 +4,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.dispatch.DeclaredCommand;
-import io.ostraka.command.request.ListIndexesRequest;
+import io.ostraka.command.request.catalog.ListIndexesRequest;
 import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;

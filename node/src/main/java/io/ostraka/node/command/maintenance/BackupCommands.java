@@ -1,12 +1,12 @@
 package io.ostraka.node.command.maintenance;
 
-import io.ostraka.core.format.DataFormat;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.spec.BackupSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.apply.RedoLog;
 import io.ostraka.node.backup.BackupCheckpoints;
@@ -17,7 +17,6 @@ import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.WriteParts;
-import io.ostraka.storage.Stamp;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;

@@ -7,7 +7,7 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.request.FeatureCompatibilityRequest;
+import io.ostraka.command.request.cluster.FeatureCompatibilityRequest;
 import io.ostraka.command.spec.AdminSpecs;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.member.StoredRules;

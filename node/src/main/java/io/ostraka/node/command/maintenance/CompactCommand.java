@@ -13,7 +13,6 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.view.Views;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
@@ -31,14 +30,13 @@ import java.util.Arrays;
 public final class CompactCommand extends DeclaredCommand<CompactCommand.Request> {
     record Request(Namespace namespace, boolean dryRun, long targetMegabytes) {}
 
-    
     private final Engine engine;
     private final SnapshotOpener reading;
 
     public CompactCommand(SnapshotOpener reading, Engine engine) {
         super(AdminSpecs.COMPACT.withParser(CompactCommand::parseRequest));
         this.reading = reading;
-        
+
         this.engine = engine;
     }
 
@@ -63,7 +61,7 @@ public final class CompactCommand extends DeclaredCommand<CompactCommand.Request
                     .put("note", "RocksDB cannot estimate the space that a compaction would free")
                     .build();
         }
-        
+
         long freed = compact(engine, collection, request.targetMegabytes, operation);
         return new RawBuilder().put("bytesFreed", Math.max(0, freed)).build();
     }

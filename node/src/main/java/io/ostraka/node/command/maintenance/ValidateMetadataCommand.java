@@ -4,7 +4,7 @@ import static io.ostraka.core.error.ErrorCode.API_STRICT_ERROR;
 
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.StableApi;
-import io.ostraka.command.request.ValidateMetadataRequest;
+import io.ostraka.command.request.catalog.ValidateMetadataRequest;
 import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;

@@ -1,7 +1,5 @@
 package io.ostraka.node.command.read;
 
-import io.ostraka.node.prepared.ReadScope;
-import io.ostraka.node.prepared.PreparedReads;
 import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW;
 import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 import static io.ostraka.core.error.ErrorCode.UNRECOGNIZED_STAGE;
@@ -9,7 +7,7 @@ import static io.ostraka.core.error.ErrorCode.UNRECOGNIZED_STAGE;
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.dispatch.DeclaredCommand;
-import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.request.read.AggregateRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.command.watch.ChangeStreamRequest;
 import io.ostraka.command.watch.ResumeToken;
@@ -23,6 +21,8 @@ import io.ostraka.node.command.support.FirstBatch;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.command.support.SourceStage;
 import io.ostraka.node.member.QueryContexts;
+import io.ostraka.node.prepared.PreparedReads;
+import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.view.PipelinePlan;
 import io.ostraka.node.view.Selection;
@@ -158,7 +158,12 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         operation.checkMayOutput();
         Variables variables = Variables.of(request.let(), contexts.create(new DocumentCursor.Puller(operation)));
         Pipeline pipeline = Pipeline.optimized(request.pipeline(), variables);
-        PreparedReads.await(views, PreparedReads.ANY_TIME, ReadScope.of(each -> pipeline.readsOthers() || each.toString().equals(request.namespace())), operation); try (DocumentStream documents = cursor(request.withoutLast(), operation).documents()) {
+        PreparedReads.await(
+                views,
+                PreparedReads.ANY_TIME,
+                ReadScope.of(each -> pipeline.readsOthers() || each.toString().equals(request.namespace())),
+                operation);
+        try (DocumentStream documents = cursor(request.withoutLast(), operation).documents()) {
             output.write(
                     pipeline.writer().orElseThrow(),
                     request.database(),
@@ -219,13 +224,19 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         }
     }
 
-    private SnapshotOpener.Opened open(AggregateRequest request, Pipeline pipeline, RunContext context, Operation operation) {
-if (!pipeline.readsOthers() && !pipeline.stages().isEmpty() && pipeline.stages().getFirst() instanceof Stage.Match match) {
-Namespace namespace = new Namespace(request.database(), request.collection().orElseThrow());
-return reading.open(operation, namespace, ReadScope.of(namespace, match.filter(), () -> context)); }
-return open(reading, request, pipeline.readsOthers(), operation); }
+    private SnapshotOpener.Opened open(
+            AggregateRequest request, Pipeline pipeline, RunContext context, Operation operation) {
+        if (!pipeline.readsOthers()
+                && !pipeline.stages().isEmpty()
+                && pipeline.stages().getFirst() instanceof Stage.Match match) {
+            Namespace namespace =
+                    new Namespace(request.database(), request.collection().orElseThrow());
+            return reading.open(operation, namespace, ReadScope.of(namespace, match.filter(), () -> context));
+        }
+        return open(reading, request, pipeline.readsOthers(), operation);
+    }
 
-static SnapshotOpener.Opened open(
+    static SnapshotOpener.Opened open(
             SnapshotOpener reading, AggregateRequest request, boolean readsOthers, Operation operation) {
         if (request.collection().isEmpty()) {
             return new SnapshotOpener.Opened(reading.view(operation, ReadScope.of(_ -> readsOthers)), Optional.empty());

@@ -1,9 +1,8 @@
 package io.ostraka.node.command.read;
 
-import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.command.dispatch.DeclaredCommand;
-import io.ostraka.command.request.AggregateRequest;
-import io.ostraka.command.request.CountRequest;
+import io.ostraka.command.request.read.AggregateRequest;
+import io.ostraka.command.request.read.CountRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -12,6 +11,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.Selection;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.execute.Execution;
@@ -46,8 +46,13 @@ public final class CountCommand extends DeclaredCommand<CountRequest> {
                 return answer(row == null ? 0 : row.get("n").asNumber().longValue());
             }
         }
-        try (SnapshotOpener.Opened opened =
-                reading.open(operation, namespace, ReadScope.of(namespace, query.filter(), () -> reading.context(operation).with(query.collation())))) {
+        try (SnapshotOpener.Opened opened = reading.open(
+                operation,
+                namespace,
+                ReadScope.of(
+                        namespace,
+                        query.filter(),
+                        () -> reading.context(operation).with(query.collation())))) {
             long n = opened.collection()
                     .map(collection -> count(opened, collection, query, operation))
                     .orElse(0L);
@@ -64,7 +69,9 @@ public final class CountCommand extends DeclaredCommand<CountRequest> {
 
     private long count(
             SnapshotOpener.Opened opened, ReadableCollection collection, FindQuery query, Operation operation) {
-        if (query.filter().isEverything() && query.hint().isEmpty() && opened.view().hasExactTotals()) {
+        if (query.filter().isEverything()
+                && query.hint().isEmpty()
+                && opened.view().hasExactTotals()) {
             return opened.view().totals(collection).owned();
         }
         Selection selection = Selection.of(query, reading.context(operation).with(query.collation()));

@@ -1,9 +1,8 @@
 package io.ostraka.node.command.read;
 
-import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.command.dispatch.DeclaredCommand;
-import io.ostraka.command.request.AggregateRequest;
-import io.ostraka.command.request.DistinctRequest;
+import io.ostraka.command.request.read.AggregateRequest;
+import io.ostraka.command.request.read.DistinctRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -11,6 +10,7 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.command.support.SnapshotOpener;
+import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.Selection;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.execute.DistinctValues;
@@ -54,9 +54,9 @@ public final class DistinctCommand extends DeclaredCommand<DistinctRequest> {
     }
 
     private RawDocument collect(
-            DistinctRequest request, Operation operation, Selection selection, DistinctValues values) { Namespace namespace = new Namespace(request.database(), request.collection());
-        if (reading.view(operation, namespace)
-                .isPresent()) {
+            DistinctRequest request, Operation operation, Selection selection, DistinctValues values) {
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        if (reading.view(operation, namespace).isPresent()) {
             try (DocumentStream shown = aggregate.documents(AggregateRequest.of(request), operation)) {
                 for (RawDocument document = shown.next(); document != null; document = shown.next()) {
                     values.add(document);
@@ -64,8 +64,7 @@ public final class DistinctCommand extends DeclaredCommand<DistinctRequest> {
             }
             return values.reply();
         }
-        try (SnapshotOpener.Opened opened =
-                reading.open(operation, namespace, ReadScope.of(namespace, selection))) {
+        try (SnapshotOpener.Opened opened = reading.open(operation, namespace, ReadScope.of(namespace, selection))) {
             if (opened.collection().isPresent()) {
                 try (Execution execution = selection.openDistinct(
                         opened.view(), opened.collection().get(), FieldPath.of(request.key()))) {

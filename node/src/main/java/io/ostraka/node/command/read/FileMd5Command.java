@@ -2,8 +2,8 @@ package io.ostraka.node.command.read;
 
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.request.AggregateRequest;
-import io.ostraka.command.request.FileMd5Request;
+import io.ostraka.command.request.read.AggregateRequest;
+import io.ostraka.command.request.read.FileMd5Request;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;

@@ -1,14 +1,13 @@
 package io.ostraka.node.command.read;
 
-import io.ostraka.node.prepared.ReadScope;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.command.dispatch.DeclaredCommand;
-import io.ostraka.command.request.AggregateRequest;
-import io.ostraka.command.request.FindRequest;
+import io.ostraka.command.request.read.AggregateRequest;
+import io.ostraka.command.request.read.FindRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -18,6 +17,7 @@ import io.ostraka.node.command.support.DocumentCursor;
 import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.member.QueryContexts;
+import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
@@ -77,7 +77,8 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
         if (tailed.isPresent()) {
             return keep(tail(request, tailed.get(), selection, puller, operation), request, operation);
         }
-        SnapshotOpener.Opened opened = reading.open(operation, namespace, ReadScope.of(namespace, selection)); DocumentCursor cursor;
+        SnapshotOpener.Opened opened = reading.open(operation, namespace, ReadScope.of(namespace, selection));
+        DocumentCursor cursor;
         try {
             DocumentStream documents = opened.collection()
                     .map(collection -> documents(request, selection, opened.view(), collection))
@@ -139,7 +140,9 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
 
     /** Runs an {@code _id} lookup, or returns empty if a collation or multiple matches require a plan. */
     private Optional<RawDocument> byId(PointRead point, FindRequest request, Namespace namespace, Operation operation) {
-        try (SnapshotOpener.Opened opened = reading.open(operation, namespace, new ReadScope(namespace::equals, point::matches))) { Optional<ReadableCollection> collection = opened.collection();
+        try (SnapshotOpener.Opened opened =
+                reading.open(operation, namespace, new ReadScope(namespace::equals, point::matches))) {
+            Optional<ReadableCollection> collection = opened.collection();
             if (collection.isPresent() && !point.isFor(collection.get())) {
                 return Optional.empty();
             }

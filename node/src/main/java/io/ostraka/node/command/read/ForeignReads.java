@@ -1,6 +1,6 @@
 package io.ostraka.node.command.read;
 
-import io.ostraka.command.request.AggregateRequest;
+import io.ostraka.command.request.read.AggregateRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;

@@ -1,9 +1,9 @@
 package io.ostraka.node.command.read;
 
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.request.CreateRequest;
-import io.ostraka.command.request.InsertRequest;
-import io.ostraka.command.request.UpdateRequest;
+import io.ostraka.command.request.catalog.CreateRequest;
+import io.ostraka.command.request.write.InsertRequest;
+import io.ostraka.command.request.write.UpdateRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;

@@ -5,7 +5,7 @@ import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandSpec;
-import io.ostraka.command.request.PlanCacheRequest;
+import io.ostraka.command.request.read.PlanCacheRequest;
 import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;

@@ -1,6 +1,6 @@
 package io.ostraka.node.command.read;
 
-import io.ostraka.command.request.FindRequest;
+import io.ostraka.command.request.read.FindRequest;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
@@ -54,5 +54,8 @@ record PointRead(KeyString key, boolean text) {
                 .toList();
     }
 
-boolean matches(RawDocument document) { RawCursor id = document.find("_id"); return id != null && key.equals(KeyString.builder().add(id, false).build()); }
+    boolean matches(RawDocument document) {
+        RawCursor id = document.find("_id");
+        return id != null && key.equals(KeyString.builder().add(id, false).build());
+    }
 }

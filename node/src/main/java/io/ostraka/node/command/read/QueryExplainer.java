@@ -1,13 +1,13 @@
 package io.ostraka.node.command.read;
 
-import static io.ostraka.command.request.ExplainRequest.Verbosity.ALL_PLANS_EXECUTION;
-import static io.ostraka.command.request.ExplainRequest.Verbosity.EXECUTION_STATS;
-import static io.ostraka.command.request.ExplainRequest.Verbosity.QUERY_PLANNER;
+import static io.ostraka.command.request.read.ExplainRequest.Verbosity.ALL_PLANS_EXECUTION;
+import static io.ostraka.command.request.read.ExplainRequest.Verbosity.EXECUTION_STATS;
+import static io.ostraka.command.request.read.ExplainRequest.Verbosity.QUERY_PLANNER;
 
 import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.dispatch.QueryRules;
-import io.ostraka.command.request.AggregateRequest;
-import io.ostraka.command.request.ExplainRequest.Verbosity;
+import io.ostraka.command.request.read.AggregateRequest;
+import io.ostraka.command.request.read.ExplainRequest.Verbosity;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.memory.QueryMemory;

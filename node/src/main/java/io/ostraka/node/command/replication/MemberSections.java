@@ -3,9 +3,9 @@ package io.ostraka.node.command.replication;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
-import io.ostraka.storage.DataFolder;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
+import io.ostraka.storage.directory.DataFolder;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -89,9 +89,8 @@ public final class MemberSections {
                 .append("recordsBytes", new BsonInt64(member.engine().estimatedBytes(Family.RECORDS)))
                 .append("indexBytes", new BsonInt64(member.engine().estimatedBytes(Family.INDEX)))
                 .append("oplogBytes", new BsonInt64(member.engine().estimatedBytes(Family.OPLOG)))
-                .append(
-                        "openViews",
-                        new BsonInt32(member.engine().openViews()))
-.append("retainedSnapshots", new BsonInt32(member.transactions().openCount())).append("historyBytes", new BsonInt64(member.engine().estimatedBytes(Family.UNDO)));
+                .append("openViews", new BsonInt32(member.engine().openViews()))
+                .append("retainedSnapshots", new BsonInt32(member.transactions().openCount()))
+                .append("historyBytes", new BsonInt64(member.engine().estimatedBytes(Family.UNDO)));
     }
 }

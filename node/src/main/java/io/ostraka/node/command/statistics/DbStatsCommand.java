@@ -11,7 +11,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.node.view.Views;
-import io.ostraka.storage.DataFolder;
+import io.ostraka.storage.directory.DataFolder;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.ostraka.node.command.support;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
-import io.ostraka.command.request.FindRequest;
+import io.ostraka.command.request.read.FindRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.expression.Variables;

@@ -2,7 +2,7 @@ package io.ostraka.node.command.support;
 
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.CursorRegistry;
-import io.ostraka.command.request.FindRequest;
+import io.ostraka.command.request.read.FindRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.query.run.ChargedStream;

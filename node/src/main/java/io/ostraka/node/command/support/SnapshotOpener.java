@@ -1,11 +1,5 @@
 package io.ostraka.node.command.support;
 
-import io.ostraka.core.placement.PlacementVersion;
-import io.ostraka.command.transaction.SnapshotTime;
-import io.ostraka.node.prepared.ReadScope;
-import org.rocksdb.Snapshot;
-import org.bson.BsonString;
-import io.ostraka.node.apply.PastState;
 import static io.ostraka.core.error.ErrorCode.EXCEEDED_TIME_LIMIT;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
@@ -15,6 +9,7 @@ import io.ostraka.command.admin.QuerySettings;
 import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.command.transaction.ParticipantOptions;
 import io.ostraka.command.transaction.RouterTimestamp;
+import io.ostraka.command.transaction.SnapshotTime;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
@@ -22,6 +17,8 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.PlacementVersion;
+import io.ostraka.node.apply.PastState;
 import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.ReadableCollection;
@@ -29,6 +26,7 @@ import io.ostraka.node.catalog.ResolvedView;
 import io.ostraka.node.member.MemberParameters;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.prepared.PreparedReads;
+import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.transaction.Transaction;
 import io.ostraka.node.transaction.Transactions;
@@ -42,11 +40,10 @@ import io.ostraka.query.pipeline.ViewBoundary;
 import io.ostraka.query.run.AllowedIndexes;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.SpillSpace;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 
@@ -80,12 +77,10 @@ public final class SnapshotOpener {
     private final Views views;
     private final PlacementGuard guard;
 
-
     public SnapshotOpener(Parts parts) {
         this.parts = parts;
         views = parts.writes().views();
         guard = parts.writes().guard();
-        
     }
 
     /** Opens a snapshot for a collection. The caller closes it. */
@@ -96,8 +91,23 @@ public final class SnapshotOpener {
     /** Opens a snapshot for a command that reads the documents of a scope. */
     public Opened open(Operation operation, Namespace namespace, ReadScope scope) {
         operation.client().permit().check(namespace);
-        if (!PastState.isVersioned(namespace) && time(operation, "atClusterTime").isPresent()) { throw INVALID_OPTIONS.because("Cannot read from the %s collection with readConcern level snapshot", namespace); } Optional<Opened> past = SnapshotTime.of(operation).filter(_ -> operation.options().shardVersion().filter(version -> !PlacementVersion.of(version).generation().isUntracked()).isPresent()).flatMap(time -> openAsRouted(operation, namespace, scope, time));
-if (past.isPresent()) { return past.get(); } guard.arrive(operation, namespace);
+        if (!PastState.isVersioned(namespace)
+                && time(operation, "atClusterTime").isPresent()) {
+            throw INVALID_OPTIONS.because(
+                    "Cannot read from the %s collection with readConcern level snapshot", namespace);
+        }
+        Optional<Opened> past = SnapshotTime.of(operation)
+                .filter(_ -> operation
+                        .options()
+                        .shardVersion()
+                        .filter(version ->
+                                !PlacementVersion.of(version).generation().isUntracked())
+                        .isPresent())
+                .flatMap(time -> openAsRouted(operation, namespace, scope, time));
+        if (past.isPresent()) {
+            return past.get();
+        }
+        guard.arrive(operation, namespace);
         try {
             return openChecked(operation, namespace, scope);
         } catch (CommandException error) {
@@ -110,15 +120,22 @@ if (past.isPresent()) { return past.get(); } guard.arrive(operation, namespace);
     }
 
     /** Opens a snapshot read if it was routed by the placement of its time, whatever has changed since. */
-private Optional<Opened> openAsRouted(Operation operation, Namespace namespace, ReadScope scope, BsonTimestamp time) {
-View view = view(operation, scope);
-Optional<View> routed = Optional.empty();
-try {
-routed = SnapshotPlacement.asRouted(operation, namespace, view, () -> guard.ownershipAt(operation, namespace, time));
-return routed.map(owned -> new Opened(owned, owned.readable(namespace)));
-} finally { if (routed.isEmpty()) { view.close(); } } }
+    private Optional<Opened> openAsRouted(
+            Operation operation, Namespace namespace, ReadScope scope, BsonTimestamp time) {
+        View view = view(operation, scope);
+        Optional<View> routed = Optional.empty();
+        try {
+            routed = SnapshotPlacement.asRouted(
+                    operation, namespace, view, () -> guard.ownershipAt(operation, namespace, time));
+            return routed.map(owned -> new Opened(owned, owned.readable(namespace)));
+        } finally {
+            if (routed.isEmpty()) {
+                view.close();
+            }
+        }
+    }
 
-private Opened openChecked(Operation operation, Namespace namespace, ReadScope scope) {
+    private Opened openChecked(Operation operation, Namespace namespace, ReadScope scope) {
         View view = view(operation, scope);
         try {
             Optional<CollectionEntry> collection = view.find(namespace);
@@ -201,7 +218,9 @@ private Opened openChecked(Operation operation, Namespace namespace, ReadScope s
             awaitPrepared(operation, scope);
             return views.open();
         }
-        finalizeTime(time.get(), operation); PreparedReads.await(views, time.get().getValue(), scope, operation); return retained(time.get().getValue());
+        finalizeTime(time.get(), operation);
+        PreparedReads.await(views, time.get().getValue(), scope, operation);
+        return retained(time.get().getValue());
     }
 
     /** Opens a transaction's snapshot. */
@@ -217,8 +236,15 @@ private Opened openChecked(Operation operation, Namespace namespace, ReadScope s
             return new Transaction.Snapshot(view, time, time);
         }
         Optional<BsonTimestamp> time = snapshotTime(operation);
-        if (time.isPresent()) { finalizeTime(time.get(), operation); return new Transaction.Snapshot(retained(time.get().getValue()), time.get().getValue(), time.get().getValue()); }
-View view = views.open(); return new Transaction.Snapshot(view, view.time(), PreparedReads.ANY_TIME);
+        if (time.isPresent()) {
+            finalizeTime(time.get(), operation);
+            return new Transaction.Snapshot(
+                    retained(time.get().getValue()),
+                    time.get().getValue(),
+                    time.get().getValue());
+        }
+        View view = views.open();
+        return new Transaction.Snapshot(view, view.time(), PreparedReads.ANY_TIME);
     }
 
     /** Returns the latest time whose state is final, after waiting until that is at least {@code least}. */
@@ -231,12 +257,18 @@ View view = views.open(); return new Transaction.Snapshot(view, view.time(), Pre
         return Long.compareUnsigned(closed, applied) > 0 ? closed : applied;
     }
 
-/** Waits for prepared transactions that a causal or linearizable read may have to see. */
-private void awaitPrepared(Operation operation, ReadScope scope) {
-if (views.prepared().isEmpty()) { return; }
-RawDocument concern = operation.options().readConcern().orElse(RawDocument.EMPTY);
-if (new BsonString("linearizable").equals(concern.get("level"))) { PreparedReads.await(views, PreparedReads.ANY_TIME, scope, operation); }
-else if (concern.get("afterClusterTime") instanceof BsonTimestamp after) { PreparedReads.await(views, after.getValue(), scope, operation); } }
+    /** Waits for prepared transactions that a causal or linearizable read may have to see. */
+    private void awaitPrepared(Operation operation, ReadScope scope) {
+        if (views.prepared().isEmpty()) {
+            return;
+        }
+        RawDocument concern = operation.options().readConcern().orElse(RawDocument.EMPTY);
+        if (new BsonString("linearizable").equals(concern.get("level"))) {
+            PreparedReads.await(views, PreparedReads.ANY_TIME, scope, operation);
+        } else if (concern.get("afterClusterTime") instanceof BsonTimestamp after) {
+            PreparedReads.await(views, after.getValue(), scope, operation);
+        }
+    }
 
     /** Returns a query context that can spill if {@code allowDiskUse} or its default permits. */
     public RunContext spilling(RunContext context, boolean allowed, Operation operation) {
@@ -290,8 +322,11 @@ else if (concern.get("afterClusterTime") instanceof BsonTimestamp after) { Prepa
         if (Long.compareUnsigned(views.time(), time.getValue()) < 0) {
             // The time is from another shard, so an idle member would never reach it.
             parts.clock().heard(time, operation.client().ofCluster());
-            if (parts.clock().reading().compareTo(time) < 0 && parts.set().group().leadership().isEmpty()) { parts.set().askForNoop(operation); // The reply has the primary's time.
-} if (Long.compareUnsigned(parts.clock().reading().getValue(), time.getValue()) < 0) {
+            if (parts.clock().reading().compareTo(time) < 0
+                    && parts.set().group().leadership().isEmpty()) {
+                parts.set().askForNoop(operation); // The reply has the primary's time.
+            }
+            if (Long.compareUnsigned(parts.clock().reading().getValue(), time.getValue()) < 0) {
                 throw INVALID_OPTIONS.because("%s value must not be greater than the current clusterTime", what);
             }
             if (parts.set().group().leadership().isPresent()) {
@@ -309,14 +344,14 @@ else if (concern.get("afterClusterTime") instanceof BsonTimestamp after) { Prepa
     }
 
     /** Waits until no write can get a time, or an earlier one, except by a transaction that is already prepared. */
-public void finalizeTime(BsonTimestamp time, Operation operation) {
+    public void finalizeTime(BsonTimestamp time, Operation operation) {
         // A time that no client sees again need not survive a failover, which saves a write.
         if (parts.set().group().leadership().isPresent()
                 && RouterTimestamp.SNAPSHOT.of(operation).isPresent()) {
             var _ = closeTime(time.getValue(), operation);
         } else {
             reach(time, "readConcern atClusterTime", operation);
-            }
+        }
     }
 
     private View retained(long time) {

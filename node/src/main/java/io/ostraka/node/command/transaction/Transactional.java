@@ -1,6 +1,5 @@
 package io.ostraka.node.command.transaction;
 
-import io.ostraka.core.format.DataFormat;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandDecorator;
 import io.ostraka.command.transaction.ParticipantOptions;
@@ -8,6 +7,7 @@ import io.ostraka.command.transaction.ParticipantReply;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.set.ReplicaSet;
@@ -74,7 +74,6 @@ public final class Transactional<R> implements CommandDecorator<R> {
         }
         if (operation.options().transaction() == Operation.InTransaction.STARTS) {
             reading.awaitConcern(operation);
-            
         }
         boolean mayCreate =
                 operation.options().transaction() == Operation.InTransaction.STARTS && !collectionExists(operation);
@@ -100,7 +99,8 @@ public final class Transactional<R> implements CommandDecorator<R> {
 
     private RawDocument statement(R request, boolean restart, Operation operation) {
         boolean canPrepare =
-                DataFormat.TWO_PHASE_COMMIT.isAllowedIn(parts.set().format().current()) || parts.set().group().isAlone();
+                DataFormat.TWO_PHASE_COMMIT.isAllowedIn(parts.set().format().current())
+                        || parts.set().group().isAlone();
         if (!canPrepare
                 && ParticipantOptions.of(operation)
                         .filter(ParticipantOptions::isInternal)

@@ -7,7 +7,7 @@ import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.IgnoredOptions;
-import io.ostraka.command.request.CreateRequest;
+import io.ostraka.command.request.catalog.CreateRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;

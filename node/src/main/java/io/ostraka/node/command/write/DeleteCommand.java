@@ -1,7 +1,7 @@
 package io.ostraka.node.command.write;
 
 import io.ostraka.command.dispatch.DeclaredCommand;
-import io.ostraka.command.request.DeleteRequest;
+import io.ostraka.command.request.write.DeleteRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;

@@ -3,8 +3,8 @@ package io.ostraka.node.command.write;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 
 import io.ostraka.command.dispatch.DeclaredCommand;
-import io.ostraka.command.request.Bypass;
-import io.ostraka.command.request.InsertRequest;
+import io.ostraka.command.request.write.Bypass;
+import io.ostraka.command.request.write.InsertRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;

@@ -1,8 +1,8 @@
 package io.ostraka.node.command.write;
 
 import io.ostraka.command.dispatch.DeclaredCommand;
-import io.ostraka.command.request.Bypass;
-import io.ostraka.command.request.UpdateRequest;
+import io.ostraka.command.request.write.Bypass;
+import io.ostraka.command.request.write.UpdateRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;

@@ -2,8 +2,8 @@ package io.ostraka.node.command.write;
 
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
-import io.ostraka.command.request.Bypass;
-import io.ostraka.command.request.Modification;
+import io.ostraka.command.request.write.Bypass;
+import io.ostraka.command.request.write.Modification;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;

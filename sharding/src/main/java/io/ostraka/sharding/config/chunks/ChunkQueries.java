@@ -4,7 +4,7 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.request.FindChunksRequest;
+import io.ostraka.command.request.cluster.FindChunksRequest;
 import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;

@@ -1,10 +1,10 @@
 package io.ostraka.sharding.config.collections;
 
-import io.ostraka.core.format.DataFormat;
-import io.ostraka.command.request.CatalogRequests.ClusterRenameRequest;
 import io.ostraka.command.request.CollectionUuid;
+import io.ostraka.command.request.cluster.CatalogRequests.ClusterRenameRequest;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.NamespaceKind;
@@ -152,7 +152,9 @@ final class ClusterRename {
                 CollectionDdlCommands.shards(services, CollectionDdlCommands.owner(services, request.from()));
         services.driver()
                 .run(
-                        new RenameCollection(request.from(), request.to(), from.uuid(), shards, reservation, replaced).ordered(DataFormat.ORDERED_RENAME.isAllowedIn(services.store().formatVersion())),
+                        new RenameCollection(request.from(), request.to(), from.uuid(), shards, reservation, replaced)
+                                .ordered(DataFormat.ORDERED_RENAME.isAllowedIn(
+                                        services.store().formatVersion())),
                         () -> checkTarget(request, from, replaced, operation),
                         operation.deadline());
         return new BsonDocument("renamed", BsonBoolean.TRUE);

@@ -1,12 +1,12 @@
 package io.ostraka.sharding.config.collections;
 
-import io.ostraka.core.format.DataFormat;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
-import io.ostraka.command.request.CatalogRequests.LeaseTemporaryRequest;
+import io.ostraka.command.request.cluster.CatalogRequests.LeaseTemporaryRequest;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -33,8 +33,6 @@ public final class TemporaryCollectionLeases implements AutoCloseable {
 
     /** A lease takes about 300 bytes. A collection without one stays until its shard's next election. */
     private static final int MAX_LEASES = 10_000;
-
-
 
     private static final Duration INTERVAL = Duration.ofSeconds(30);
     private static final long DROP_TIMEOUT_MILLIS = 10_000;
@@ -79,7 +77,8 @@ public final class TemporaryCollectionLeases implements AutoCloseable {
         services.catalog().collections(Optional.empty()).stream()
                 .map(CollectionRow::namespace)
                 .filter(name -> OutCollection.isOne(name)
-                        && DataFormat.TEMPORARY_COLLECTION_LEASES.isAllowedIn(services.store().formatVersion())
+                        && DataFormat.TEMPORARY_COLLECTION_LEASES.isAllowedIn(
+                                services.store().formatVersion())
                         && !leases.containsKey(name))
                 .forEach(name -> renew(name, LeaseTemporaryRequest.DEFAULT_SECONDS));
         leases.forEach((namespace, lease) -> {

@@ -3,7 +3,7 @@ package io.ostraka.sharding.config.consistency;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
-import io.ostraka.command.request.CatalogRequests.CheckMetadataRequest;
+import io.ostraka.command.request.cluster.CatalogRequests.CheckMetadataRequest;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.sharding.catalog.ClusterCatalog;

@@ -1,17 +1,17 @@
 package io.ostraka.sharding.config.shards;
 
-import io.ostraka.core.format.DataFormat;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.request.FeatureCompatibilityRequest;
+import io.ostraka.command.request.cluster.FeatureCompatibilityRequest;
 import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.set.FormatVersion;
@@ -24,7 +24,6 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.shards.ShardBinding.Authority;
 import io.ostraka.sharding.protocol.MembershipRequests.JoinRequest;
 import io.ostraka.sharding.protocol.Replies.JoinReply;
-import io.ostraka.storage.Stamp;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,0 +1,27 @@
+package io.ostraka.command.request.cluster;
+
+import io.ostraka.command.dispatch.Fields;
+import java.util.Optional;
+import java.util.UUID;
+import org.bson.BsonBinary;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
+
+/** Requests a member's key samples of the last {@code millis}, with at most {@code maxKeys} keys per window. */
+@NullMarked
+public record KeySamplesRequest(Optional<UUID> collection, long millis, int maxKeys) {
+    public static final String NAME = "_shardsvrKeySamples";
+
+    public static KeySamplesRequest parse(Fields fields) {
+        return new KeySamplesRequest(
+                fields.value("uuid").map(uuid -> uuid.asBinary().asUuid()),
+                fields.wholeNumber("millis", 0),
+                fields.count("maxKeys").orElse(0));
+    }
+
+    public Document toDocument() {
+        Document command = new Document(NAME, 1).append("millis", millis).append("maxKeys", maxKeys);
+        collection.ifPresent(uuid -> command.append("uuid", new BsonBinary(uuid)));
+        return command;
+    }
+}

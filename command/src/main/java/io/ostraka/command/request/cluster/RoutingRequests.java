@@ -1,0 +1,103 @@
+package io.ostraka.command.request.cluster;
+
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.PlacementVersion;
+import io.ostraka.core.placement.ShardId;
+import java.util.Optional;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** Internal commands with which routers and shards read placement from the config servers. */
+@NullMarked
+public final class RoutingRequests {
+    private RoutingRequests() {}
+
+    /** Reads a routing table, or only the chunks that changed since a version. */
+    public record GetRoutingRequest(Namespace namespace, Optional<PlacementVersion> since, Optional<BsonTimestamp> at) {
+        public static final String NAME = "_configsvrGetRouting";
+
+        public GetRoutingRequest(Namespace namespace, Optional<PlacementVersion> since) {
+            this(namespace, since, Optional.empty());
+        }
+
+        public static GetRoutingRequest parse(Fields fields) {
+            return new GetRoutingRequest(
+                    Namespace.parse(fields.ownString()),
+                    fields.document("since").map(PlacementVersion::of),
+                    fields.value("at").map(BsonValue::asTimestamp));
+        }
+
+        public BsonDocument toBson() {
+            BsonDocument command = new BsonDocument(NAME, new BsonString(namespace.toString()));
+            at.ifPresent(time -> command.append("at", time));
+            since.ifPresent(value -> command.append("since", value.toRaw().toBson()));
+            return command;
+        }
+    }
+
+    /** Reads the placement of a database and, optionally, of its tracked collections. */
+    public record GetDatabaseRequest(String database, boolean collections) {
+        public static final String NAME = "_configsvrGetDatabase";
+
+        public static GetDatabaseRequest parse(Fields fields) {
+            return new GetDatabaseRequest(fields.ownString(), fields.bool("collections", false));
+        }
+
+        public BsonDocument toBson() {
+            BsonDocument command = new BsonDocument(NAME, new BsonString(database));
+            if (collections) {
+                command.append("collections", BsonBoolean.TRUE);
+            }
+            return command;
+        }
+    }
+
+    /** Creates a database unless it exists, and returns its placement. */
+    public record CreateDatabaseRequest(String database, Optional<ShardId> primaryShard) {
+        public static final String NAME = "_configsvrCreateDatabase";
+
+        public static CreateDatabaseRequest parse(Fields fields) {
+            return new CreateDatabaseRequest(
+                    fields.ownString(), fields.string("primaryShard").map(ShardId::new));
+        }
+
+        public BsonDocument toBson() {
+            BsonDocument command = new BsonDocument(NAME, new BsonString(database));
+            primaryShard.ifPresent(value -> command.append("primaryShard", new BsonString(value.name())));
+            return command;
+        }
+    }
+
+    /** Lists the shards. */
+    public record GetShardsRequest() {
+        public static final String NAME = "_configsvrGetShards";
+
+        public static GetShardsRequest parse(Fields fields) {
+            return new GetShardsRequest();
+        }
+
+        public BsonDocument toBson() {
+            return new BsonDocument(NAME, new BsonInt32(1));
+        }
+    }
+
+    /** Registers a router in {@code config.mongos}. */
+    public record RouterPingRequest(String router, BsonDocument row) {
+        public static final String NAME = "_configsvrRouterPing";
+
+        public static RouterPingRequest parse(Fields fields) {
+            return new RouterPingRequest(
+                    fields.ownString(), fields.requiredDocument("row").toBson());
+        }
+
+        public BsonDocument toBson() {
+            return new BsonDocument(NAME, new BsonString(router)).append("row", row);
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** The arguments of queries. */
+package io.ostraka.command.request.read;

@@ -1,0 +1,204 @@
+package io.ostraka.storage.directory;
+
+import io.ostraka.core.file.Durable;
+import io.ostraka.core.file.PrivateFiles;
+import io.ostraka.storage.Engine;
+import io.ostraka.storage.StorageResources;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * A folder held by this process alone until it is closed. The lock is the file's lock of the operating system, so it
+ * goes with the process, however that ends.
+ */
+public final class DataFolder implements AutoCloseable {
+    private static final String LOCK = "ostraka.lock";
+
+    /** Exists once a store has been created, so that a lost store is not mistaken for a new member. */
+    private static final String STORE_CREATED = "ostraka.created";
+
+    /** Entries that file systems and tools create in an otherwise empty directory. */
+    private static final Set<String> VOLUME_FILES =
+            Set.of("lost+found", ".snapshot", ".zfs", ".DS_Store", ".gitkeep", ".keep", "System Volume Information");
+
+    private final Path path;
+    private final FileChannel channel;
+    private final FileLock lock;
+    private volatile Stamp stamp;
+
+    private DataFolder(Path path, FileChannel channel, FileLock lock, Stamp stamp) {
+        this.path = path;
+        this.channel = channel;
+        this.lock = lock;
+        this.stamp = stamp;
+    }
+
+    /**
+     * Locks a folder, made if it is not there, and checks its stamp.
+     *
+     * @param program this program's version
+     * @param fresh the stamp of a folder that has none yet
+     * @throws FolderRefused if another instance uses it, its format is not ours, or it holds something else
+     */
+    public static DataFolder open(Path path, String program, Supplier<Stamp> fresh) {
+        FileChannel channel = null;
+        try {
+            PrivateFiles.createDirectory(path);
+            channel = FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            FileLock lock = tryLock(path, channel);
+            Stamp stamp = stamp(path, program, fresh);
+            return new DataFolder(path, channel, lock, stamp);
+        } catch (IOException e) {
+            closeQuietly(channel, e);
+            throw new FolderRefused("The directory " + path + " cannot be used: " + e.getMessage(), e);
+        } catch (RuntimeException e) {
+            closeQuietly(channel, e);
+            throw e;
+        }
+    }
+
+    /** Whether another process has the directory open. */
+    public static boolean isLocked(Path path) throws IOException {
+        try (FileChannel file = FileChannel.open(path.resolve(LOCK), StandardOpenOption.WRITE);
+                FileLock held = file.tryLock()) {
+            return held == null;
+        }
+    }
+
+    private static FileLock tryLock(Path path, FileChannel channel) throws IOException {
+        FileLock lock;
+        try {
+            lock = channel.tryLock();
+        } catch (OverlappingFileLockException e) {
+            lock = null;
+        }
+        if (lock == null) {
+            throw new FolderRefused("The directory " + path
+                    + " is in use by another instance. Stop that one first, or choose another directory.");
+        }
+        return lock;
+    }
+
+    private static Stamp stamp(Path path, String program, Supplier<Stamp> fresh) throws IOException {
+        if (Stamp.isIn(path)) {
+            Stamp found = Stamp.read(path);
+            if (found.program().equals(program)) {
+                return found;
+            }
+            Stamp updated = new Stamp(found.format(), program, found.clusterId(), found.memberId(), found.icu());
+            updated.write(path);
+            return updated;
+        }
+        try (Stream<Path> files = Files.list(path)) {
+            Optional<String> foreign = files.map(file -> file.getFileName().toString())
+                    .filter(name -> !VOLUME_FILES.contains(name) && !name.startsWith("ostraka."))
+                    .min(Comparator.naturalOrder());
+            if (foreign.isPresent()) {
+                throw new FolderRefused("The directory " + path
+                        + " holds files of another program, or its ostraka.stamp is missing. It contains '"
+                        + foreign.get() + "'. Choose an empty directory.");
+            }
+        }
+        Stamp made = fresh.get();
+        made.write(path);
+        return made;
+    }
+
+    private static void closeQuietly(FileChannel channel, Exception because) {
+        if (channel != null) {
+            try {
+                channel.close();
+            } catch (IOException e) {
+                because.addSuppressed(e);
+            }
+        }
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /**
+     * Opens the store in this directory.
+     *
+     * @param recoverable whether a missing store can be rebuilt from a Raft log
+     */
+    public Engine openStore(StorageResources resources, boolean recoverable) {
+        Path store = path.resolve("db");
+        boolean created = Files.exists(path.resolve(STORE_CREATED));
+        if (created && !recoverable && !Files.exists(store.resolve("CURRENT"))) {
+            throw new FolderRefused(store.resolve("CURRENT") + " is missing. Restore a backup, or empty " + path
+                    + " to start without data.");
+        }
+        Engine engine = Engine.open(store, resources);
+        try {
+            if (!created) {
+                Durable.sync(path);
+                Files.writeString(path.resolve(STORE_CREATED), "");
+            }
+            return engine;
+        } catch (IOException e) {
+            engine.close();
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Records that the data may use a newer format, so that older releases refuse to open it. */
+    public synchronized void raiseFormat(int format) {
+        if (format > stamp.format()) {
+            write(new Stamp(format, stamp.program(), stamp.clusterId(), stamp.memberId(), stamp.icu()));
+        }
+    }
+
+    public Stamp stamp() {
+        return stamp;
+    }
+
+    private void write(Stamp next) {
+        try {
+            next.write(path);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        stamp = next;
+    }
+
+    /** The disk of a folder, in bytes, with all that others have there. */
+    public record Disk(long usedBytes, long totalBytes) {}
+
+    public Disk disk() {
+        try {
+            FileStore store = Files.getFileStore(path);
+            return new Disk(store.getTotalSpace() - store.getUnallocatedSpace(), store.getTotalSpace());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Free bytes on the disk of this folder. */
+    public long freeBytes() {
+        return path.toFile().getUsableSpace();
+    }
+
+    @Override
+    public void close() {
+        try {
+            lock.release();
+            channel.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

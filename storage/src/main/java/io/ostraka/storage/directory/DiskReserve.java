@@ -1,0 +1,117 @@
+package io.ostraka.storage.directory;
+
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.time.Clock;
+import io.ostraka.storage.StorageLimits;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.NullMarked;
+
+/** Rejects writes that add data while the disk has less free space than flushes and compactions need. Thread-safe. */
+@NullMarked
+public final class DiskReserve {
+    private static final long SAMPLE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** Free space is also sampled after this many bytes, so that a fast writer cannot outrun the interval. */
+    private static final long SAMPLE_INTERVAL_BYTES = 4 << 20;
+
+    private final LongSupplier freeBytes;
+    private final LongSupplier workingBytes;
+    private final Clock clock;
+    private final AtomicLong admittedBytes = new AtomicLong();
+    private volatile long configuredBytes;
+    private volatile Sample sample;
+    private volatile boolean reached;
+    private volatile List<String> fullMembers = List.of();
+
+    private record Sample(long nanos, long freeBytes, long workingBytes) {}
+
+    /** Creates a reserve of a fixed size. */
+    public DiskReserve(LongSupplier freeBytes, long configuredBytes, Clock clock) {
+        this(freeBytes, () -> 0, configuredBytes, clock);
+    }
+
+    /** Creates a reserve that grows to {@code workingBytes}, unless its size differs from the default. */
+    public DiskReserve(LongSupplier freeBytes, LongSupplier workingBytes, long configuredBytes, Clock clock) {
+        this.freeBytes = freeBytes;
+        this.workingBytes = workingBytes;
+        this.configuredBytes = configuredBytes;
+        this.clock = clock;
+        sample = new Sample(clock.nanos() - SAMPLE_INTERVAL_NANOS, 0, 0);
+    }
+
+    /** Sets the configured size. */
+    public void keep(long bytes) {
+        configuredBytes = bytes;
+    }
+
+    /** Returns the size in effect. */
+    public long bytes() {
+        long configured = configuredBytes;
+        return configured == StorageLimits.DEFAULT.diskReserveBytes()
+                ? Math.max(configured, sample().workingBytes())
+                : configured;
+    }
+
+    /** Whether this member's free space is below its reserve. */
+    public boolean isReached() {
+        boolean now = sample().freeBytes() < bytes();
+        if (now != reached) {
+            reached = now;
+        }
+        return now;
+    }
+
+    /** Like {@link #isReached}, but uses the last sample and so never waits for the store. */
+    public boolean wasReached() {
+        return reached;
+    }
+
+    /** Sets the other members that have reached their reserve and that a majority cannot do without. */
+    public void setFullMembers(List<String> hosts) {
+        fullMembers = List.copyOf(hosts);
+    }
+
+    /** Admits a write of about this size, or throws OutOfDiskSpace. */
+    public void admit(long bytes) {
+        admittedBytes.addAndGet(bytes);
+        check();
+    }
+
+    /** Throws OutOfDiskSpace if no write would be admitted. */
+    public void check() {
+        checkLocal();
+        List<String> full = fullMembers;
+        if (!full.isEmpty()) {
+            throw ErrorCode.OUT_OF_DISK_SPACE.because(
+                    "available disk space on %s is less than the required minimum. Free some space; reads and deletes still work.",
+                    String.join(", ", full));
+        }
+    }
+
+    /** Admits a write to a temporary file, or throws OutOfDiskSpace. */
+    public void admitLocal(long bytes) {
+        admittedBytes.addAndGet(bytes);
+        checkLocal();
+    }
+
+    private void checkLocal() {
+        if (isReached()) {
+            throw ErrorCode.OUT_OF_DISK_SPACE.because(
+                    "available disk space of %d bytes is less than the required minimum of %d. Free some "
+                            + "space; reads and deletes still work.",
+                    sample.freeBytes(), bytes());
+        }
+    }
+
+    private Sample sample() {
+        long now = clock.nanos();
+        if (now - sample.nanos() >= SAMPLE_INTERVAL_NANOS || admittedBytes.get() >= SAMPLE_INTERVAL_BYTES) {
+            admittedBytes.set(0);
+            sample = new Sample(now, freeBytes.getAsLong(), workingBytes.getAsLong());
+        }
+        return sample;
+    }
+}

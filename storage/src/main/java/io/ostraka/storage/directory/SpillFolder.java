@@ -1,0 +1,296 @@
+package io.ostraka.storage.directory;
+
+import io.ostraka.storage.Rows;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+
+/**
+ * The temporary files of running queries, below the data folder: emptied when it is opened and when it is closed, and never
+ * larger than its bound. Most hold rows that are written once and read once. Safe for many threads; a file is one thread's.
+ */
+public final class SpillFolder implements AutoCloseable {
+    /** Bytes of all files together. */
+    public static final long BYTES_MAX = 16L << 30;
+
+    private static final String NAME = "spill";
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private final Path path;
+    private final long bytesMax;
+    private final LongConsumer admission;
+    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicLong files = new AtomicLong();
+
+    private SpillFolder(Path path, long bytesMax, LongConsumer admission) {
+        this.admission = admission;
+        this.path = path;
+        this.bytesMax = bytesMax;
+    }
+
+    /** Opens the folder within a data folder; what another run has left in it goes. */
+    public static SpillFolder open(Path dataFolder, long bytesMax) {
+        return open(dataFolder, bytesMax, _ -> {});
+    }
+
+    /** Opens the directory. {@code admission} receives the size of each write, and throws to reject it. */
+    public static SpillFolder open(Path dataFolder, long bytesMax, LongConsumer admission) {
+        SpillFolder folder = new SpillFolder(dataFolder.resolve(NAME), bytesMax, admission);
+        folder.empty();
+        return folder;
+    }
+
+    private void empty() {
+        if (!Files.isDirectory(path)) {
+            return;
+        }
+        try (Stream<Path> left = Files.list(path)) {
+            for (Path file : left.toList()) {
+                Files.deleteIfExists(file);
+            }
+            Files.deleteIfExists(path);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Bytes of all files now. */
+    public long bytes() {
+        return bytes.get();
+    }
+
+    /** A new file. */
+    public Writer begin() {
+        try {
+            Files.createDirectories(path);
+            return new Writer(path.resolve("run-" + files.incrementAndGet()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A new file of rows that are read in any order. */
+    public Rows rows() {
+        try {
+            Files.createDirectories(path);
+            return new Rows(path.resolve("rows-" + files.incrementAndGet()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        empty();
+    }
+
+    private boolean take(long more) {
+        admission.accept(more);
+        if (bytes.addAndGet(more) > bytesMax) {
+            bytes.addAndGet(-more);
+            return false;
+        }
+        return true;
+    }
+
+    private void delete(Path file, long size) {
+        try {
+            if (Files.deleteIfExists(file)) {
+                bytes.addAndGet(-size);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A file being written. */
+    public final class Writer implements AutoCloseable {
+        private final Path file;
+        private final DataOutputStream out;
+        private long size;
+        private boolean ended;
+
+        private Writer(Path file) throws IOException {
+            this.file = file;
+            this.out = new DataOutputStream(new BufferedOutputStream(
+                    Files.newOutputStream(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                    BUFFER_BYTES));
+        }
+
+        /**
+         * Adds a row.
+         *
+         * @return false if the folder is full: nothing was added then
+         */
+        public boolean add(byte[] row) {
+            long more = Integer.BYTES + (long) row.length;
+            if (!take(more)) {
+                return false;
+            }
+            size += more;
+            try {
+                out.writeInt(row.length);
+                out.write(row);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return true;
+        }
+
+        /** Ends the file, for reading. */
+        public Reader end() {
+            try {
+                out.close();
+                ended = true;
+                return new Reader(file, size);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        /** Deletes the file, unless it was ended. */
+        @Override
+        public void close() {
+            if (ended) {
+                return;
+            }
+            ended = true;
+            try (DataOutputStream _ = out) {
+                delete(file, size);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    /** A file of rows that are read in any order, also while it grows; it is deleted when this is closed. One thread. */
+    public final class Rows implements AutoCloseable {
+        private static final int LENGTH_BITS = 28;
+
+        private final Path file;
+        private final FileChannel channel;
+        private final ByteBuffer unwritten = ByteBuffer.allocate(BUFFER_BYTES);
+        private long written;
+        private long size;
+
+        private Rows(Path file) throws IOException {
+            this.file = file;
+            this.channel = FileChannel.open(
+                    file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, StandardOpenOption.READ);
+        }
+
+        /**
+         * Adds a row of less than 256 MB.
+         *
+         * @return where it is; nothing if the folder is full
+         */
+        public OptionalLong add(byte[] row) {
+            if (!take(row.length)) {
+                return OptionalLong.empty();
+            }
+            long place = size << LENGTH_BITS | row.length;
+            size += row.length;
+            if (row.length > unwritten.remaining()) {
+                flush();
+            }
+            if (row.length > unwritten.capacity()) {
+                write(ByteBuffer.wrap(row));
+            } else {
+                unwritten.put(row);
+            }
+            return OptionalLong.of(place);
+        }
+
+        private void flush() {
+            write(unwritten.flip());
+            unwritten.clear();
+        }
+
+        private void write(ByteBuffer buffer) {
+            try {
+                while (buffer.hasRemaining()) {
+                    written += channel.write(buffer, written);
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        /** @param place as {@link #add} has given it */
+        public byte[] get(long place) {
+            ByteBuffer row = ByteBuffer.allocate((int) (place & (1L << LENGTH_BITS) - 1));
+            long at = place >>> LENGTH_BITS;
+            if (at + row.capacity() > written) {
+                flush();
+            }
+            try {
+                while (row.hasRemaining()) {
+                    if (channel.read(row, at + row.position()) < 0) {
+                        throw new EOFException(file + " is shorter than what was written to it");
+                    }
+                }
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return row.array();
+        }
+
+        @Override
+        public void close() {
+            try (channel) {
+                delete(file, size);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    /** A file being read; it is deleted when this is closed. */
+    public final class Reader implements AutoCloseable {
+        private final Path file;
+        private final long size;
+        private final DataInputStream in;
+
+        private Reader(Path file, long size) throws IOException {
+            this.file = file;
+            this.size = size;
+            this.in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES));
+        }
+
+        /** The next row, or nothing at the end. */
+        public Optional<byte[]> next() {
+            try {
+                byte[] row = new byte[in.readInt()];
+                in.readFully(row);
+                return Optional.of(row);
+            } catch (EOFException end) {
+                return Optional.empty();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public void close() {
+            try (DataInputStream _ = in) {
+                delete(file, size);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+}

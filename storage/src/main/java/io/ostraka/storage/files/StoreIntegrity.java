@@ -1,0 +1,183 @@
+package io.ostraka.storage.files;
+
+import io.ostraka.core.file.Directories;
+import io.ostraka.core.file.Durable;
+import io.ostraka.core.log.LogEvent;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects damage that RocksDB would accept as an older or empty store. Runs before RocksDB opens the directory, because
+ * opening it deletes the files that the surviving metadata does not mention.
+ */
+@NullMarked
+public final class StoreIntegrity {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreIntegrity.class);
+
+    /** The manifest's name and synced length. It is made durable before any part of the journal is discarded. */
+    private static final String MANIFEST_LENGTH = "ostraka.manifest";
+
+    /** Exists from a storage failure until the table files have been verified. */
+    private static final String FAILED = "ostraka.failed";
+
+    private static final String TABLES = "\\d+\\.sst";
+
+    private StoreIntegrity() {}
+
+    /** Throws an exception that names the first damaged or missing file. */
+    public static void check(Path directory) throws IOException {
+        List<Path> journals = Directories.list(directory, "\\d+\\.log");
+        if (!Files.exists(directory.resolve("CURRENT"))
+                && journals.isEmpty()
+                && Directories.list(directory, TABLES).isEmpty()) {
+            return;
+        }
+        Path manifest = manifest(directory);
+        String[] recorded = text(directory.resolve(MANIFEST_LENGTH)).split(" ", -1);
+        boolean known = recorded.length == 3
+                && recorded[0].equals(String.valueOf(manifest.getFileName()))
+                && recorded[1].matches("\\d{1,18}");
+        if (recorded.length == 3
+                && manifestNumber(recorded[0]) > manifestNumber(String.valueOf(manifest.getFileName()))) {
+            throw damaged(directory.resolve("CURRENT"), "is outdated: " + MANIFEST_LENGTH + " names " + recorded[0]);
+        }
+        if (known && Files.size(manifest) < Long.parseLong(recorded[1])) {
+            throw damaged(manifest, "is shorter than recorded in " + MANIFEST_LENGTH);
+        }
+        JournalScanner.Result state = JournalScanner.scan(manifest, known ? Long.parseLong(recorded[1]) : 0);
+        if (state == JournalScanner.Result.CORRUPT
+                || (state == JournalScanner.Result.TORN_TAIL && known && recorded[2].equals("closed"))) {
+            throw damaged(manifest, "is corrupt");
+        }
+        if (known && recorded[2].equals("open") && journals.isEmpty()) {
+            throw damaged(directory, "has lost its journal (*.log)");
+        }
+        checkJournals(journals);
+    }
+
+    private static long manifestNumber(String name) {
+        return name.matches("MANIFEST-\\d{1,18}") ? Long.parseLong(name.substring("MANIFEST-".length())) : 0;
+    }
+
+    private static void checkJournals(List<Path> journals) throws IOException {
+        List<Path> written = journals.stream()
+                .filter(file -> file.toFile().length() > 0)
+                .sorted(Comparator.comparingInt(file -> file.toString().length()))
+                .toList();
+        for (Path journal : written) {
+            JournalScanner.Result state = JournalScanner.scan(journal);
+            if (state == JournalScanner.Result.TORN_TAIL && journal.equals(written.getLast())) {
+                LogEvent.log(
+                        LOG.atWarn(),
+                        20_000_067,
+                        "Journal {journal} ends with invalid data. If the file was damaged rather than torn by a crash, any number of writes at its end may be lost",
+                        journal);
+            } else if (state != JournalScanner.Result.INTACT) {
+                throw damaged(journal, "is corrupt, and starting would discard acknowledged writes");
+            }
+        }
+    }
+
+    private static Path manifest(Path directory) throws IOException {
+        Path current = directory.resolve("CURRENT");
+        String name = text(current);
+        if (!name.matches("MANIFEST-\\d+\n")) {
+            throw damaged(current, "is missing or corrupt");
+        }
+        Path manifest = directory.resolve(name.strip());
+        if (!Files.exists(manifest)) {
+            throw damaged(current, "refers to the missing file " + manifest);
+        }
+        return manifest;
+    }
+
+    /** Durably records how much of an open store's manifest is synced. */
+    public static void recordOpen(Path directory, RocksDB store) throws IOException, RocksDBException {
+        RocksDB.LiveFiles live = store.getLiveFiles(false);
+        String manifest = live.files.stream()
+                .filter(name -> name.startsWith("/MANIFEST-"))
+                .findFirst()
+                .orElseThrow();
+        String line = manifest.substring(1) + " " + live.manifestFileSize + " open";
+        if (!line.equals(text(directory.resolve(MANIFEST_LENGTH)))) {
+            Durable.replace(directory.resolve(MANIFEST_LENGTH), line);
+        }
+    }
+
+    /** Records the manifest of a closed store or a checkpoint. */
+    public static void recordClosed(Path directory) {
+        try {
+            Path manifest = manifest(directory);
+            Durable.replace(
+                    directory.resolve(MANIFEST_LENGTH),
+                    manifest.getFileName() + " " + Files.size(manifest) + " closed");
+        } catch (IOException e) {
+            LogEvent.log(LOG.atWarn(), 20_000_066, "Cannot record the manifest length in {directory}", directory, e);
+        }
+    }
+
+    public static void recordFailure(Path directory) {
+        try {
+            Files.writeString(directory.resolve(FAILED), "");
+        } catch (IOException e) {
+            LogEvent.log(LOG.atWarn(), 20_000_065, "Cannot record the storage failure in {directory}", directory, e);
+        }
+    }
+
+    /** Verifies every block of a store that has failed or is at most {@code limitBytes} large; 0 verifies nothing. */
+    public static void verifyTables(Path directory, RocksDB store, long limitBytes)
+            throws IOException, RocksDBException {
+        long bytes = Directories.list(directory, TABLES).stream()
+                .mapToLong(file -> file.toFile().length())
+                .sum();
+        if (limitBytes > 0 && (bytes <= limitBytes || Files.exists(directory.resolve(FAILED)))) {
+            try {
+                store.verifyChecksum();
+            } catch (RocksDBException e) {
+                IOException failure = damaged(directory, "contains an unreadable table file (" + e.getMessage() + ")");
+                failure.initCause(e);
+                throw failure;
+            }
+            Directories.delete(directory.resolve(FAILED));
+        }
+    }
+
+    /** RocksDB reports some damage to a table file without its name, or blames the manifest. */
+    public static Exception nameDamagedTable(Path directory, Exception failure) {
+        Throwable cause = failure instanceof RocksDBException ? failure : failure.getCause();
+        if (!(cause instanceof RocksDBException rocks)
+                || rocks.getStatus() == null
+                || rocks.getStatus().getCode() != org.rocksdb.Status.Code.Corruption
+                || String.valueOf(failure.getMessage()).contains(".sst")) {
+            return failure;
+        }
+        Path current = directory;
+        try {
+            for (Path table : Directories.list(directory, TABLES)) {
+                current = table;
+                TableFiles.verifyUnmapped(table);
+            }
+            return failure;
+        } catch (IOException e) {
+            return damaged(current, "is unreadable (" + failure.getMessage() + ")");
+        }
+    }
+
+    private static String text(Path file) throws IOException {
+        return Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+    }
+
+    public static IOException damaged(Path file, String problem) {
+        return new IOException(
+                file + " " + problem + ". Resync this member or restore a backup; see docs/operations/recovery.md");
+    }
+}

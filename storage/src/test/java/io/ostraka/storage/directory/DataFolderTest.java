@@ -1,0 +1,123 @@
+package io.ostraka.storage.directory;
+
+import static io.ostraka.core.error.ErrorCode.OUT_OF_DISK_SPACE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.file.CheckedFile;
+import io.ostraka.core.format.DataFormat;
+import io.ostraka.core.time.Clock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class DataFolderTest {
+    @TempDir
+    Path folder;
+
+    private static final UUID CLUSTER = new UUID(1, 2);
+    private static final UUID MEMBER = new UUID(3, 4);
+
+    private DataFolder open(String program) {
+        return DataFolder.open(folder.resolve("data"), program, () -> Stamp.fresh(program, CLUSTER, MEMBER));
+    }
+
+    @Test
+    void aFolderKeepsItsStamp() {
+        open("0.1.0").close();
+        try (DataFolder again =
+                DataFolder.open(folder.resolve("data"), "0.2.0", () -> Stamp.fresh("x", MEMBER, CLUSTER))) {
+            assertThat(again.stamp()).isEqualTo(new Stamp(DataFormat.FIRST, "0.2.0", CLUSTER, MEMBER, Stamp.NO_ICU));
+        }
+    }
+
+    @Test
+    void aFolderInUseIsRefused() {
+        try (DataFolder first = open("0.1.0")) {
+            assertThat(first.path()).isEqualTo(folder.resolve("data"));
+            assertThatThrownBy(() -> open("0.1.0"))
+                    .isInstanceOf(FolderRefused.class)
+                    .hasMessageContaining("is in use by another instance");
+        }
+        open("0.1.0").close();
+    }
+
+    /** One flipped digit would make it another member. */
+    @Test
+    void aDamagedStampIsRefusedAndAnOldOneWithoutChecksumIsRead() throws IOException {
+        open("0.1.0").close();
+        Path stamp = folder.resolve("data").resolve("ostraka.stamp");
+        String whole = Files.readString(stamp);
+        Files.writeString(stamp, whole.replace(MEMBER.toString(), new UUID(3, 5).toString()));
+        assertThatThrownBy(() -> open("0.1.0"))
+                .isInstanceOf(FolderRefused.class)
+                .hasMessageContaining("ostraka.stamp, is damaged");
+        Files.writeString(stamp, whole.substring(0, whole.lastIndexOf("icu")) + "icu=" + Stamp.NO_ICU + "\n");
+        try (DataFolder old = open("0.1.0")) {
+            assertThat(old.stamp().memberId()).isEqualTo(MEMBER);
+        }
+    }
+
+    @Test
+    void aNewerFormatIsRefusedWithASentence() throws IOException {
+        open("0.1.0").close();
+        Path stamp = folder.resolve("data").resolve("ostraka.stamp");
+        CheckedFile.replace(stamp, CheckedFile.read(stamp).orElseThrow().replace("format=1", "format=99"));
+        assertThatThrownBy(() -> open("0.1.0"))
+                .isInstanceOf(FolderRefused.class)
+                .hasMessageContaining("has data format 99")
+                .hasMessageContaining("Start it with the version that wrote it.");
+    }
+
+    @Test
+    void aFolderOfSomethingElseIsRefused() throws IOException {
+        Files.createDirectories(folder.resolve("data"));
+        Files.writeString(folder.resolve("data").resolve("thesis.txt"), "do not touch");
+        assertThatThrownBy(() -> open("0.1.0"))
+                .isInstanceOf(FolderRefused.class)
+                .hasMessageContaining("Choose an empty directory");
+        assertThat(folder.resolve("data").resolve("ostraka.stamp")).doesNotExist();
+    }
+
+    @Test
+    void writesAreRefusedBelowTheReserveAndGoOnAbove() {
+        AtomicLong free = new AtomicLong(100);
+        AtomicLong nanos = new AtomicLong(0);
+        Clock clock = new Clock() {
+            @Override
+            public long wallMillis() {
+                return 0;
+            }
+
+            @Override
+            public long nanos() {
+                return nanos.get();
+            }
+
+            @Override
+            public void pause(long nanos) {}
+
+            @Override
+            public boolean await(CompletableFuture<?> future, long nanosAtMost) {
+                return future.isDone(); // nobody waits here
+            }
+        };
+        DiskReserve reserve = new DiskReserve(free::get, 100, clock);
+        reserve.check();
+        free.set(99);
+        reserve.check(); // asked too short a time ago
+        nanos.addAndGet(1_000_000_000);
+        assertThatThrownBy(reserve::check)
+                .isInstanceOfSatisfying(
+                        CommandException.class, e -> assertThat(e.code()).isEqualTo(OUT_OF_DISK_SPACE));
+        free.set(101);
+        nanos.addAndGet(1_000_000_000);
+        reserve.check();
+    }
+}

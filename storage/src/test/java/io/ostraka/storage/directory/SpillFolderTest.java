@@ -1,0 +1,88 @@
+package io.ostraka.storage.directory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SpillFolderTest {
+    @TempDir
+    Path data;
+
+    private Path spill() {
+        return data.resolve("spill");
+    }
+
+    @Test
+    void rowsComeBackInOrderAndTheirFileGoes() {
+        try (SpillFolder folder = SpillFolder.open(data, 1_000)) {
+            SpillFolder.Writer writer = folder.begin();
+            assertThat(writer.add(new byte[] {1, 2})).isTrue();
+            assertThat(writer.add(new byte[0])).isTrue();
+            try (SpillFolder.Reader reader = writer.end()) {
+                assertThat(reader.next()).hasValue(new byte[] {1, 2});
+                assertThat(reader.next()).hasValue(new byte[0]);
+                assertThat(reader.next()).isEmpty();
+                assertThat(spill()).isNotEmptyDirectory();
+            }
+            assertThat(folder.bytes()).isZero();
+            assertThat(spill()).isEmptyDirectory();
+        }
+        assertThat(spill()).doesNotExist();
+    }
+
+    @Test
+    void rowsAreReadInAnyOrderWhileTheirFileGrows() {
+        try (SpillFolder folder = SpillFolder.open(data, 1_000_000)) {
+            try (SpillFolder.Rows rows = folder.rows()) {
+                List<Long> places = new ArrayList<>();
+                for (int i = 0; i < 300; i++) {
+                    places.add(rows.add(row(i)).orElseThrow());
+                    int earlier = i * 7 % (i + 1);
+                    assertThat(rows.get(places.get(earlier))).isEqualTo(row(earlier));
+                }
+                assertThat(rows.add(new byte[999_999])).isEmpty();
+                assertThat(rows.get(places.getFirst())).isEmpty();
+            }
+            assertThat(folder.bytes()).isZero();
+            assertThat(spill()).isEmptyDirectory();
+        }
+    }
+
+    private static byte[] row(int number) {
+        byte[] row = new byte[number == 200 ? 100_000 : number * 9];
+        Arrays.fill(row, (byte) number);
+        return row;
+    }
+
+    @Test
+    void itNeverHoldsMoreThanItsBound() {
+        try (SpillFolder folder = SpillFolder.open(data, 100)) {
+            try (SpillFolder.Writer first = folder.begin();
+                    SpillFolder.Writer second = folder.begin()) {
+                assertThat(first.add(new byte[50])).isTrue();
+                assertThat(second.add(new byte[50])).isFalse();
+                assertThat(second.add(new byte[10])).isTrue();
+            }
+            assertThat(folder.bytes()).isZero();
+        }
+    }
+
+    @Test
+    void whatAnotherRunHasLeftGoes() throws IOException {
+        Files.createDirectories(spill());
+        Files.write(spill().resolve("run-1"), new byte[100]);
+        try (SpillFolder folder = SpillFolder.open(data, 1_000)) {
+            assertThat(spill()).doesNotExist();
+            SpillFolder.Writer left = folder.begin();
+            assertThat(left.add(new byte[10])).isTrue();
+        }
+        assertThat(spill()).doesNotExist();
+    }
+}
