@@ -17,23 +17,24 @@
   </licenses>
 
   <modules>
-    <module>core</module>
-    <module>query</module>
-    <module>wire</module>
-    <module>command</module>
-    <module>security</module>
-    <module>storage</module>
-    <module>replication</module>
-    <module>node</module>
-    <module>sharding</module>
-    <module>router</module>
-    <module>lab-core</module>
-    <module>console</module>
+    <module>layers/core</module>
+    <module>layers/query</module>
+    <module>layers/wire</module>
+    <module>layers/command</module>
+    <module>layers/security</module>
+    <module>layers/storage</module>
+    <module>layers/replication</module>
+    <module>layers/node</module>
+    <module>layers/sharding</module>
+    <module>layers/router</module>
+    <module>layers/lab-core</module>
+    <module>layers/console</module>
     <module>server</module>
-    <module>lab</module>
-    <module>backup</module>
-    <module>junit</module>
-    <module>acceptance</module>
+    <module>tools/lab</module>
+    <module>tools/backup</module>
+    <module>tools/junit</module>
+    <module>packaging</module>
+    <module>tests/acceptance</module>
   </modules>
 
   <properties>
@@ -198,7 +199,7 @@
               <bundledSignature>jdk-system-out</bundledSignature>
             </bundledSignatures>
             <signaturesFiles>
-              <signaturesFile>${maven.multiModuleProjectDirectory}/config/forbidden.txt</signaturesFile>
+              <signaturesFile>${maven.multiModuleProjectDirectory}/build-support/forbidden.txt</signaturesFile>
             </signaturesFiles>
             <suppressAnnotations>
               <annotation>io.ostraka.core.Allowed</annotation>
@@ -246,11 +247,6 @@
 
   <profiles>
     <profile>
-      <!-- ./ostraka package -->
-      <id>distribution</id>
-      <modules><module>packaging</module></modules>
-    </profile>
-    <profile>
       <!-- ./ostraka install: attaches sources and Javadoc. -->
       <id>release</id>
       <build>
@@ -278,12 +274,12 @@
     <profile>
       <!-- ./ostraka bench: measurements; nothing the program needs. -->
       <id>bench</id>
-      <modules><module>bench</module></modules>
+      <modules><module>tests/bench</module></modules>
     </profile>
     <profile>
       <!-- Third-party frameworks against a router; only the long suite downloads and runs them. -->
       <id>ecosystem</id>
-      <modules><module>ecosystem</module></modules>
+      <modules><module>tests/ecosystem</module></modules>
     </profile>
     <profile>
       <!-- Everything ./ostraka test asks for beyond compiling and testing; -Dquick switches it off between edits. -->

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Assembles the archives in dist/ from what Maven collected in packaging/target. Run by `./ostraka package`.
+# Given a directory, it writes only the portable archive, there.
 set -euo pipefail
 umask 022
 cd "$(dirname "$0")/.."
@@ -7,21 +8,19 @@ root=$PWD
 target=$root/packaging/target
 jdk=$JAVA_HOME/bin
 stage=$target/stage
+dist=${1:-$root/dist}
 
 copy_program() {
-  mkdir -p "$stage/lib" "$stage/examples"
-  cp -R packaging/bin packaging/conf packaging/prometheus packaging/systemd docs ./*.md LICENSE NOTICE "$stage"
+  bash packaging/assemble.sh "$stage" "$target/dependency"
+  mkdir "$stage/examples"
+  cp -R packaging/prometheus packaging/systemd docs ./*.md LICENSE NOTICE "$stage"
   cp examples/*.js "$stage/examples"
-  cp "$target"/dependency/*.jar "$stage/lib"
   cp "$target/bom.json" "$stage/sbom.cdx.json"
   # Copies, because Windows does not unpack links. The launchers choose the command by their own name.
   for program in mongod mongos; do
     cp "$stage/bin/ostraka" "$stage/bin/$program"
     cp "$stage/bin/ostraka.cmd" "$stage/bin/$program.cmd"
   done
-  # A manifest fixes the class path's order, on which the startup cache depends.
-  (cd "$stage/lib" && printf 'Class-Path: \n' && printf '  %s\n' *.jar) > "$target/manifest"
-  "$jdk/jar" --create --file "$stage/lib/ostraka.jar" --manifest "$target/manifest"
 }
 
 copy_licenses() {
@@ -63,18 +62,19 @@ archive() {
   mv "$stage" "$target/$1"
   tar --owner=0 --group=0 -C "$target" -czf "$target/$1.tar.gz" "$1"
   mv "$target/$1" "$stage"
-  mv "$target/$1.tar.gz" dist/
-  echo "$root/dist/$1.tar.gz"
+  mv "$target/$1.tar.gz" "$dist"
+  echo "$dist/$1.tar.gz"
 }
 
 rm -rf "$stage"
-mkdir -p dist
+mkdir -p "$dist"
 echo 'ostraka: writing the archives' >&2
 copy_program
 copy_licenses
 version=$(OSTRAKA_JAVA_HOME=$JAVA_HOME "$stage/bin/ostraka" version | awk '{ print $3 }')
 archive "ostraka-$version-portable"
 
+[ $# -eq 0 ] || exit 0
 if [ "$(uname -s)" = Linux ]; then
   rm "$stage"/bin/*.cmd
   add_runtime

@@ -1,8 +1,0 @@
-const js = require("@eslint/js");
-const globals = require("globals");
-
-module.exports = [
-  js.configs.recommended,
-  { files: ["**/*.cjs"], languageOptions: { globals: globals.node } },
-  { files: ["console/**/*.js"], languageOptions: { globals: { ...globals.browser, uPlot: "readonly" } } },
-];

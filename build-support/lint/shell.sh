@@ -1,0 +1,6 @@
+#!/usr/bin/env bash
+# Checks the shell scripts with ShellCheck.
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+shellcheck packaging/bin/ostraka packaging/*.sh packaging/docker/*.sh .ci/run
+shellcheck --severity=warning ostraka build-support/*.sh build-support/lint/*.sh

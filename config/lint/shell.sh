@@ -1,6 +1,0 @@
-#!/usr/bin/env bash
-# Checks the shell scripts with ShellCheck.
-set -euo pipefail
-cd "$(dirname "$0")/../.."
-shellcheck packaging/bin/ostraka packaging/*.sh packaging/docker/*.sh .ci/run
-shellcheck --severity=warning ostraka config/*.sh config/lint/*.sh

@@ -1,0 +1,71 @@
+package io.ostraka.node.apply;
+
+import io.ostraka.command.transaction.TransactionId;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.node.catalog.Catalog;
+import io.ostraka.storage.ReadView;
+import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.Rows;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.bson.BsonTimestamp;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The in-memory summary of a prepared transaction's record. Every state lists the undecided ones, so that reads need
+ * not scan a collection that consists mostly of tombstones.
+ *
+ * @param time the cluster time of the prepare
+ * @param written the collections that the transaction may have changed
+ * @param decided completes when this member has applied the decision, with the commit time or empty for an abort
+ */
+@NullMarked
+public record PreparedTransaction(
+        RecordId record,
+        TransactionId id,
+        long time,
+        Set<Namespace> written,
+        Optional<ShardId> coordinator,
+        CompletableFuture<Optional<BsonTimestamp>> decided) {
+    public static final Namespace COLLECTION = new Namespace("config", "preparedTransactions");
+
+    public static final Namespace OUTCOMES = new Namespace("config", "decidedTransactions");
+
+    public boolean wroteAny(Predicate<Namespace> collections) {
+        return written.stream().anyMatch(collections);
+    }
+
+    static PreparedTransaction parse(RecordId record, RawDocument stored) {
+        List<Namespace> written = new ArrayList<>();
+        for (RawCursor name = stored.find("written").document().cursor(); name.next(); ) {
+            written.add(Namespace.parse(name.name()));
+        }
+        return new PreparedTransaction(
+                record,
+                TransactionId.parse(stored.find("_id").document()),
+                stored.find("prepareTime").value().asTimestamp().getValue(),
+                Set.copyOf(written),
+                Optional.ofNullable(stored.find("coordinator")).map(name -> new ShardId(name.string())),
+                new CompletableFuture<>());
+    }
+
+    static List<PreparedTransaction> load(ReadView store, Catalog catalog) {
+        List<PreparedTransaction> all = new ArrayList<>();
+        catalog.find(COLLECTION).ifPresent(collection -> {
+            try (Rows rows = new RecordStore(collection.ident()).rows(store)) {
+                for (boolean valid = rows.first(); valid; valid = rows.next()) {
+                    all.add(parse(RecordStore.recordId(rows.key()), RawDocument.of(rows.value())));
+                }
+            }
+        });
+        return List.copyOf(all);
+    }
+}

@@ -1,0 +1,342 @@
+package io.ostraka.node.apply;
+
+import io.ostraka.core.check.Check;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.HybridClock;
+import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.legacy.ReferencedRecords;
+import io.ostraka.replication.LogEntry;
+import io.ostraka.replication.LogPosition;
+import io.ostraka.replication.ReplicatedState;
+import io.ostraka.storage.Batch;
+import io.ostraka.storage.Engine;
+import io.ostraka.storage.IndexStore;
+import io.ostraka.storage.ReadView;
+import io.ostraka.storage.StorageFailure;
+import io.ostraka.storage.files.TableFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import java.util.stream.Stream;
+import org.bson.BsonTimestamp;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The only writer of a member's store. It commits each {@link Applier}'s batch and publishes the new state. Thread-safe. */
+@NullMarked
+public final class StateMachine implements ReplicatedState {
+    private static final Logger LOG = LoggerFactory.getLogger(StateMachine.class);
+
+    /** A state, and the sequence number of the snapshots that are known to see it. */
+    private record Published(AppliedState state, long sequence) {}
+
+    private final Engine engine;
+    private final HybridClock clock;
+    private final Optional<AppliedMark> mark;
+    private final FailedEntries failed;
+    private final Progress progress;
+    private final WriteStatistics statistics = new WriteStatistics();
+    private final ReentrantLock writing = new ReentrantLock();
+    private volatile CommitLog log;
+    private volatile Applier.StoreState stored;
+    private volatile Published current;
+
+    /** Set before a batch is written, for the snapshots that are taken before it is published. */
+    private volatile AppliedState next;
+
+    private long oplogBytes;
+    private boolean stopped;
+
+    private StateMachine(Engine engine, HybridClock clock, AppliedState state, Optional<AppliedMark> mark) {
+        this.engine = engine;
+        this.clock = clock;
+        this.mark = mark;
+        failed = new FailedEntries(engine.files().directory());
+        log = CommitLog.external(engine);
+        current = new Published(state, -1);
+        next = state;
+        progress = new Progress(state.time());
+        stored = loadStoreState();
+        clock.applied(new BsonTimestamp(state.time()));
+    }
+
+    /** Opens a store that has no progress mark. {@code incarnation} is used if it is empty. */
+    public static StateMachine open(Engine engine, HybridClock clock, UUID incarnation) {
+        return open(engine, clock, incarnation, Optional.empty(), false);
+    }
+
+    /**
+     * Opens a store, and replays its journal after a crash. Entries are not durable until a log is chosen.
+     *
+     * @param hasRaftLog whether the store may be behind the mark, because a Raft log holds the rest
+     */
+    public static StateMachine open(
+            Engine engine, HybridClock clock, UUID incarnation, Optional<AppliedMark> mark, boolean hasRaftLog) {
+        AppliedState state = loadState(engine)
+                .orElseGet(() -> new AppliedState(LogPosition.start(incarnation), 0, Catalog.EMPTY, List.of()));
+        StateMachine machine = new StateMachine(engine, clock, state, mark);
+        LocalLog.recover(
+                engine,
+                state.position(),
+                machine::apply,
+                () -> mark.filter(_ -> !hasRaftLog)
+                        .ifPresent(known ->
+                                known.check(machine.state(), engine.files().directory())));
+        return machine;
+    }
+
+    private static Optional<AppliedState> loadState(Engine engine) {
+        try (ReadView view = engine.read()) {
+            return MetaRows.position(view).map(at -> {
+                Catalog catalog = MetaRows.catalog(view, at.highestIdent());
+                return new AppliedState(at.position(), at.time(), catalog, PreparedTransaction.load(view, catalog));
+            });
+        }
+    }
+
+    private Applier.StoreState loadStoreState() {
+        try (ReadView view = engine.read();
+                Batch batch = engine.batch()) {
+            History history = new History(view, clock.source());
+            if (!MetaRows.keepsHistory(view)) {
+                history.discard(batch);
+            }
+            if (!batch.isEmpty()) {
+                var _ = log.writeDerived(batch);
+            }
+            return new Applier.StoreState(
+                    history,
+                    RedoLog.load(view),
+                    new ReferencedRecords(engine, ahead -> log.writeDerived(ahead)),
+                    new HashMap<>());
+        }
+    }
+
+    /** Returns this state for a group of one member. {@code format} is the version that the directory is stamped with. */
+    public ReplicatedState withLocalLog(IntSupplier format) {
+        return use(new LocalLog(engine, format));
+    }
+
+    /** Returns this state for a Raft group, whose log already holds the entries. */
+    public ReplicatedState withRaftLog() {
+        return use(CommitLog.external(engine));
+    }
+
+    private ReplicatedState use(CommitLog chosen) {
+        exclusively(() -> {
+            Check.that(!stopped, "a failed member keeps its log");
+            log.close();
+            // A local log covers only its own writes, so it starts and ends with a flushed store.
+            if (log instanceof LocalLog || chosen instanceof LocalLog) {
+                engine.flush();
+            }
+            log = chosen;
+        });
+        return this;
+    }
+
+    @Override
+    public List<Long> apply(List<LogEntry> entries) {
+        writing.lock();
+        try (Batch batch = engine.batch();
+                ReadView snapshot = engine.read()) {
+            List<LogEntry> effective = failed.filter(entries);
+            log.begin(effective);
+            Applier applier = new Applier(batch, snapshot, stored, state());
+            AppliedState after = applier.apply(effective, failed);
+            // A message that depends on this batch must carry its time, or a restore could keep an effect without its
+            // cause.
+            clock.heard(new BsonTimestamp(after.time()), true);
+            next = after;
+            oplogBytes += applier.oplogBytes();
+            publish(log.commit(batch));
+            applier.prepared().publish();
+            applier.proposals().forEach(proposal -> statistics.observe(proposal, after.catalog()));
+            return applier.times();
+        } catch (RuntimeException | Error e) {
+            stopped = true;
+            log.abort(e);
+            throw e;
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    private void publish(long sequence) {
+        boolean catalogChanged = !next.catalog().equals(state().catalog());
+        mark.ifPresent(file -> file.advance(next));
+        current = new Published(next, sequence);
+        clock.applied(new BsonTimestamp(next.time()));
+        progress.publish(next.time(), catalogChanged, oplogBytes);
+    }
+
+    /** Returns the latest state. For that of a snapshot, use {@link #stateOf}. */
+    public AppliedState state() {
+        return current.state();
+    }
+
+    /** Returns a snapshot's state, or empty if later batches have replaced it. */
+    public Optional<AppliedState> stateOf(ReadView view) {
+        Published published = current;
+        if (view.sequence() == published.sequence()) {
+            return Optional.of(published.state());
+        }
+        Optional<LogPosition> position = MetaRows.position(view).map(MetaRows.Position::position);
+        return Stream.of(published.state(), next)
+                .filter(state -> position.map(state.position()::equals)
+                        .orElse(state.position().index() == 0))
+                .findFirst();
+    }
+
+    public Progress progress() {
+        return progress;
+    }
+
+    public WriteStatistics statistics() {
+        return statistics;
+    }
+
+    @Override
+    public LogPosition applied() {
+        return state().position();
+    }
+
+    @Override
+    public LogPosition highestApplied() {
+        return mark.map(AppliedMark::position).orElseGet(this::applied);
+    }
+
+    /** Deletes the journal segments that are kept only for reuse. */
+    public void trimJournal() {
+        log.trim();
+    }
+
+    /** Deletes the history beyond the limits, and the dropped data that only it needed. */
+    public void expireHistory(HistoryLimits limits) {
+        writeDerived(batch -> {
+            stored.history().expire(limits, state().time(), batch);
+            for (int ident : stored.history().releaseDropped(batch)) {
+                // Collections and indexes share one sequence of idents, so one of these ranges is empty.
+                stored.referenced().drop(batch, ident);
+                new IndexStore(ident).deleteAll(batch);
+            }
+        });
+    }
+
+    /** Returns the idents of the dropped collections and indexes that the history still needs. */
+    public Set<Integer> retainedIdents() {
+        writing.lock();
+        try {
+            return Set.copyOf(stored.history().retained());
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    /** For a store from a backup, which has no undo records: ends its history, deletes its redo log and ignores leases. */
+    public void startRestore() {
+        writeDerived(batch -> {
+            stored.redo().disable(batch);
+            stored.history().discard(batch);
+        });
+    }
+
+    private void writeDerived(Consumer<Batch> changes) {
+        exclusively(() -> {
+            try (Batch batch = engine.batch()) {
+                if (!stopped) {
+                    changes.accept(batch);
+                }
+                if (!batch.isEmpty()) {
+                    current = new Published(next, log.writeDerived(batch));
+                }
+            }
+        });
+    }
+
+    @Override
+    public void moveTo(LogPosition position) {
+        writeDerived(batch -> {
+            next = new AppliedState(position, state().time(), state().catalog(), state().prepared());
+            MetaRows.putPosition(batch, next);
+        });
+        engine.flush();
+    }
+
+    @Override
+    public boolean hasRoom() {
+        return engine.files().hasRoom();
+    }
+
+    @Override
+    public void prepareSave() {
+        engine.flushBacklog();
+    }
+
+    @Override
+    public void save(Path folder) {
+        engine.sealedCheckpoint(folder);
+    }
+
+    @Override
+    public void verifySaved(Path file) throws IOException {
+        if (TableFiles.isTable(file.toString())) {
+            TableFiles.verifyUnmapped(file);
+        } else {
+            TableFiles.verifyManifest(Objects.requireNonNull(file.getParent()));
+        }
+    }
+
+    @Override
+    public void restore(Path folder) {
+        exclusively(() -> {
+            state().prepared()
+                    .forEach(
+                            transaction -> transaction
+                                    .decided()
+                                    .completeExceptionally(
+                                            ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
+                                                    "The read was interrupted because this member was resynced. Retry the operation.")));
+            // The new store has sequence numbers of its own.
+            current = new Published(state(), -1);
+            engine.replaceBy(folder);
+            stored = loadStoreState();
+            next = loadState(engine)
+                    .orElseThrow(
+                            () -> new IllegalStateException("The checkpoint from the primary has no log position"));
+            publish(-1);
+        });
+    }
+
+    /** Closes the log. Call it after the last batch and before closing the engine. */
+    public void close() {
+        try {
+            exclusively(() -> {
+                stopped = true;
+                log.close();
+            });
+        } catch (StorageFailure e) {
+            LogEvent.log(
+                    LOG.atWarn(), 20_000_488, "The flush at shutdown failed; the next start replays the journal", e);
+        }
+    }
+
+    private void exclusively(Runnable work) {
+        writing.lock();
+        try {
+            work.run();
+        } finally {
+            writing.unlock();
+        }
+    }
+}

@@ -1,0 +1,218 @@
+package io.ostraka.node.apply;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.catalog.CatalogChange;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.change.Change;
+import io.ostraka.storage.Batch;
+import io.ostraka.storage.Family;
+import io.ostraka.storage.IndexStore;
+import io.ostraka.storage.ReadView;
+import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.StoredKey;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes records, index entries, counters and catalog entries to a batch, with the undo records that they need. A record
+ * whose number exceeds all earlier ones needs none, because the counters' history holds the highest number. Single-use.
+ */
+@NullMarked
+final class VersionedBatch {
+    /** A collection's totals, and the highest record number that it has had. */
+    record Counters(Totals totals, long lastRecord) {
+        byte[] encode() {
+            return totals.encode(lastRecord);
+        }
+    }
+
+    private final Batch batch;
+    private final ReadView store;
+    private final UndoWriter undo;
+    private final Map<Integer, Counters> counters;
+    private final Set<Integer> counted = new HashSet<>();
+    private final Set<Integer> created = new HashSet<>();
+
+    /** The counters, before the current proposal, of the collections that it has written. */
+    private final Map<Integer, Counters> countersBefore = new HashMap<>();
+
+    private Catalog catalog;
+    private long appliedTime;
+    private long commitTime;
+
+    /** Starts a batch on top of {@code store}. It updates {@code counters}, which caches the stored ones. */
+    VersionedBatch(Batch batch, ReadView store, UndoWriter undo, Catalog catalog, Map<Integer, Counters> counters) {
+        this.batch = batch;
+        this.store = store;
+        this.undo = undo;
+        this.catalog = catalog;
+        this.counters = counters;
+    }
+
+    Catalog catalog() {
+        return catalog;
+    }
+
+    /** Starts a proposal. Its commit time is the earlier one if it completes a prepared transaction. */
+    void startProposal(long applied, long commit) {
+        if (applied != appliedTime) {
+            undo.flush();
+        }
+        appliedTime = applied;
+        commitTime = commit;
+        countersBefore.clear();
+        created.clear();
+    }
+
+    byte[] stored(int collection, RecordId id) {
+        return Objects.requireNonNull(
+                batch.get(store, Family.RECORDS, new RecordStore(collection).key(id)), "the record to patch");
+    }
+
+    /** Puts a record, or deletes it if {@code document} is null. */
+    void record(int collection, RecordId id, @Nullable RawDocument document) {
+        byte[] key = new RecordStore(collection).key(id);
+        Counters now = touch(collection);
+        if (needsUndo(collection, id)) {
+            undo.add(
+                    Family.RECORDS,
+                    new StoredKey(key),
+                    commitTime,
+                    () -> id.number() > now.lastRecord() ? null : batch.get(store, Family.RECORDS, key),
+                    document);
+        }
+        if (id.number() > now.lastRecord()) {
+            counters.put(collection, new Counters(now.totals(), id.number()));
+        }
+        if (document == null) {
+            batch.delete(Family.RECORDS, key);
+        } else {
+            batch.put(Family.RECORDS, key, document.array(), document.offset(), document.size());
+        }
+    }
+
+    void putEntry(Change.PutEntry put) {
+        byte[] key = new IndexStore(put.index()).key(put.key().bytes(), put.id());
+        if (entryNeedsUndo(put.index(), put.id())) {
+            undo.add(
+                    Family.INDEX,
+                    new StoredKey(key),
+                    commitTime,
+                    () -> put.exact() ? null : batch.get(store, Family.INDEX, key),
+                    null);
+        }
+        batch.put(Family.INDEX, key, put.key().typeBits());
+    }
+
+    void deleteEntry(Change.DeleteEntry delete) {
+        byte[] key = new IndexStore(delete.index()).key(delete.key().bytes(), delete.id());
+        if (entryNeedsUndo(delete.index(), delete.id())) {
+            undo.add(
+                    Family.INDEX,
+                    new StoredKey(key),
+                    commitTime,
+                    () -> delete.exact() ? delete.key().typeBits() : batch.get(store, Family.INDEX, key),
+                    null);
+        }
+        batch.delete(Family.INDEX, key);
+    }
+
+    /** An entry without a record's write is from an index build, and no read uses that index at an earlier time. */
+    private boolean entryNeedsUndo(int index, RecordId id) {
+        Optional<CollectionEntry> collection = catalog.byIndex(index);
+        return collection.isPresent() && needsUndo(collection.get().ident(), id);
+    }
+
+    private boolean needsUndo(int collection, RecordId id) {
+        Counters before = countersBefore.get(collection);
+        return before != null
+                && (commitTime != appliedTime || id.number() <= before.lastRecord())
+                && isVersioned(collection);
+    }
+
+    private boolean isVersioned(int collection) {
+        return catalog.byIdent(collection)
+                .filter(entry -> PastState.isVersioned(entry.namespace()))
+                .isPresent();
+    }
+
+    void count(Change.Count count) {
+        Counters now = touch(count.collection());
+        counters.put(count.collection(), new Counters(now.totals().plus(count), now.lastRecord()));
+    }
+
+    /** Returns a collection's counters. They are shared by all writers, so their history follows the order of application. */
+    private Counters touch(int collection) {
+        Counters now = counters.computeIfAbsent(collection, this::storedCounters);
+        if (countersBefore.putIfAbsent(collection, now) == null) {
+            counted.add(collection);
+            if (isVersioned(collection)) {
+                undo.add(Family.META, new StoredKey(MetaRows.totalsKey(collection)), appliedTime, now::encode, null);
+            }
+        }
+        return now;
+    }
+
+    private Counters storedCounters(int collection) {
+        byte[] stored = store.get(Family.META, MetaRows.totalsKey(collection));
+        if (stored == null) {
+            return new Counters(Totals.ZERO, 0);
+        }
+        return new Counters(
+                Totals.decode(stored),
+                Totals.lastRecord(stored)
+                        .orElseGet(() -> collection == Change.OPLOG
+                                ? 0
+                                : new RecordStore(collection)
+                                        .last(store)
+                                        .map(RecordId::number)
+                                        .orElse(0L)));
+    }
+
+    /** Changes the catalog entry of a collection. */
+    void redefine(int collection, CatalogChange change) {
+        if (change instanceof CatalogChange.Drop) {
+            var _ = touch(collection);
+        }
+        Optional<CollectionEntry> before = catalog.byIdent(collection);
+        catalog = catalog.with(change);
+        if (before.isEmpty()) {
+            created.add(collection);
+        }
+        // Others can change an existing entry while a transaction is prepared, so only a new one is backdated.
+        long time = created.contains(collection) ? commitTime : appliedTime;
+        RawDocument after = catalog.byIdent(collection)
+                .map(entry -> RawDocument.of(entry.toBson()))
+                .orElse(null);
+        byte[] key = MetaRows.collectionKey(collection);
+        undo.add(Family.META, new StoredKey(key), time, () -> batch.get(store, Family.META, key), after);
+        if (after == null) {
+            batch.delete(Family.META, key);
+        } else {
+            batch.put(Family.META, key, after.toByteArray());
+        }
+    }
+
+    void finish() {
+        for (int collection : counted) {
+            if (collection == Change.OPLOG || catalog.byIdent(collection).isPresent()) {
+                batch.put(
+                        Family.META,
+                        MetaRows.totalsKey(collection),
+                        Objects.requireNonNull(counters.get(collection)).encode());
+            } else {
+                counters.remove(collection);
+                batch.delete(Family.META, MetaRows.totalsKey(collection));
+            }
+        }
+        undo.finish();
+    }
+}

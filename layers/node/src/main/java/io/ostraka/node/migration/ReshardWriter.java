@@ -1,0 +1,244 @@
+package io.ostraka.node.migration;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.check.Check;
+import io.ostraka.core.key.KeyString;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.DocumentKeys;
+import io.ostraka.node.write.Term;
+import io.ostraka.node.write.UnsortedSeries;
+import io.ostraka.node.write.WriteParts;
+import io.ostraka.storage.KeyLookup;
+import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.Rows;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Writes one resharding donor's documents into the recipient's temporary collection, without ownership or uniqueness
+ * checks. A RecordId modulo the donor count identifies the donor, so equal {@code _id}s of two donors never collide
+ * and no record mapping is stored. A donor sends no oplog entries for an {@code _id} that several of its documents
+ * share. Not thread-safe.
+ */
+@NullMarked
+public final class ReshardWriter {
+    /**
+     * One donor's stream.
+     *
+     * @param target the existing temporary collection, which only donor streams write
+     * @param progress the internal collection that holds this stream's progress
+     * @param place the donor's zero-based index
+     * @param donors the number of donors
+     */
+    public record Stream(Namespace target, Namespace progress, int place, int donors) {
+        public Stream {
+            Check.that(place >= 0 && place < donors, "a donor's place is among the donors");
+        }
+    }
+
+    /** A change received from the donor. */
+    public sealed interface Copied {
+        /** Inserts or replaces a document. */
+        record Put(RawDocument document) implements Copied {}
+
+        /** Removes a document that was deleted or now belongs to another recipient. */
+        record Gone(BsonValue id) implements Copied {}
+    }
+
+    /**
+     * The result of a batch.
+     *
+     * @param shared the {@code _id}s that another document also had during the write
+     */
+    public record Written(int inserted, int updated, int deleted, List<BsonValue> shared) {}
+
+    private final WriteParts parts;
+    private final Stream stream;
+    private long last = -1;
+
+    public ReshardWriter(WriteParts parts, Stream stream) {
+        this.parts = parts;
+        this.stream = stream;
+    }
+
+    /**
+     * Inserts cloned documents, each of which arrives exactly once, and stores the progress document, in one proposal. It
+     * does not look for equal {@code _id}s: the caller scans the index once when cloning has finished.
+     */
+    public Written insertCloned(List<RawDocument> documents, RawDocument progress, Operation operation) {
+        return write(batch -> documents.forEach(batch::insertCloned), progress, operation);
+    }
+
+    /** Applies the donor's changes in order and stores the progress document, in one proposal. */
+    public Written apply(List<Copied> changes, RawDocument progress, Operation operation) {
+        return write(batch -> changes.forEach(batch::take), progress, operation);
+    }
+
+    private Written write(Consumer<Batch> evaluation, RawDocument progress, Operation operation) {
+        if (parts.views().catalog().find(stream.progress).isEmpty()) {
+            var _ = new CollectionWriter(parts).createImplicitly(stream.progress, operation);
+        }
+        parts.proposer().checkDisk();
+        Term term = parts.terms().current();
+        LockSet locks = term.locks().begin().collections(List.of(stream.target), List.of(stream.progress), operation);
+        boolean proposed = false;
+        try (View view = parts.views().open()) {
+            Batch batch = new Batch(view, term.unsortedSeries());
+            try (KeyLookup _ = batch.equalIds) {
+                evaluation.accept(batch);
+            }
+            batch.store(term, progress);
+            proposed = true;
+            parts.proposer().propose(locks, batch.changes, operation);
+            return new Written(batch.inserted, batch.updated, batch.deleted, batch.shared);
+        } finally {
+            if (!proposed) {
+                locks.close();
+            }
+        }
+    }
+
+    /** Whether several documents here have an {@code _id}. */
+    public boolean isShared(BsonValue value) {
+        try (View view = parts.views().open()) {
+            CollectionEntry target = view.catalog().get(stream.target);
+            KeyString id = idKey(target, value);
+            int found = 0;
+            try (KeyLookup equal = view.lookup(target.idIndex())) {
+                for (boolean on = equal.first(id.bytes()); on; on = equal.next()) {
+                    found++;
+                }
+            }
+            return found > 1;
+        }
+    }
+
+    private KeyString idKey(CollectionEntry target, BsonValue value) {
+        RawDocument named = new RawBuilder(64).put("_id", value).build();
+        return parts.indexer().keys(target.idIndex(), named).keys().iterator().next();
+    }
+
+    /** Allocates a RecordId for this donor. */
+    private RecordId next(View view, CollectionEntry target) {
+        if (last < 0) {
+            last = new RecordStore(target.ident())
+                    .last(view.store())
+                    .map(id -> id.number() / stream.donors)
+                    .orElse(0L);
+        }
+        last++;
+        return RecordId.of(last * stream.donors + stream.place);
+    }
+
+    /** The state of one batch. */
+    private final class Batch {
+        private final View view;
+        private final CollectionEntry target;
+        private final ChangeList changes = parts.unseenWrites().changes();
+        private final Map<KeyString, List<RecordId>> here = new HashMap<>();
+        private final Map<RecordId, RawDocument> now = new HashMap<>();
+        private final List<BsonValue> shared = new ArrayList<>();
+        private final KeyLookup equalIds;
+        private final UnsortedSeries unsorted;
+        private int inserted;
+        private int updated;
+        private int deleted;
+
+        Batch(View view, UnsortedSeries unsorted) {
+            this.unsorted = unsorted;
+            this.view = view;
+            this.target = view.catalog().get(stream.target);
+            equalIds = view.lookup(target.idIndex());
+        }
+
+        void take(Copied copied) {
+            switch (copied) {
+                case Copied.Put(var document) -> put(document);
+                case Copied.Gone(var id) -> gone(id);
+            }
+        }
+
+        private RawDocument present(RecordId id) {
+            return now.computeIfAbsent(id, asked -> view.document(target, asked).orElseThrow());
+        }
+
+        void insertCloned(RawDocument document) {
+            unsorted.inspect(target, document);
+            changes.copy(target, next(view, target), document, parts.indexer().keys(target, document));
+            inserted++;
+        }
+
+        private void put(RawDocument document) {
+            unsorted.inspect(target, document);
+            List<DocumentKeys> keys = parts.indexer().keys(target, document);
+            KeyString id = keys.getFirst().keys().iterator().next();
+            List<RecordId> had = here.computeIfAbsent(id, _ -> find(id, document.get("_id")));
+            if (had.isEmpty()) {
+                RecordId fresh = next(view, target);
+                changes.copy(target, fresh, document, keys);
+                had.add(fresh);
+                now.put(fresh, document);
+                inserted++;
+            } else {
+                RecordId record = had.getFirst();
+                RawDocument before = present(record);
+                List<DocumentKeys> keysBefore = parts.indexer().keys(target, before);
+                changes.copyOver(target, record, before, document, keysBefore, keys);
+                now.put(record, document);
+                updated++;
+            }
+        }
+
+        private void gone(BsonValue value) {
+            KeyString id = idKey(target, value);
+            List<RecordId> had = here.computeIfAbsent(id, _ -> find(id, value));
+            for (RecordId record : had) {
+                RawDocument before = present(record);
+                changes.uncopy(target, record, before, parts.indexer().keys(target, before));
+                deleted++;
+            }
+            had.clear();
+        }
+
+        /** Finds this donor's records with an {@code _id}; rarely more than one. */
+        private List<RecordId> find(KeyString id, BsonValue value) {
+            List<RecordId> mine = new ArrayList<>(1);
+            for (boolean on = equalIds.first(id.bytes()); on; on = equalIds.next()) {
+                RecordId record = equalIds.record();
+                if (record.number() % stream.donors == stream.place) {
+                    mine.add(record);
+                } else {
+                    shared.add(value);
+                }
+            }
+            return mine;
+        }
+
+        void store(Term term, RawDocument progress) {
+            CollectionEntry collection = view.catalog().get(stream.progress);
+            List<DocumentKeys> keys = parts.indexer().keys(collection, progress);
+            try (Rows rows = view.records(collection)) {
+                if (rows.first()) {
+                    // The only document, which has the same _id.
+                    changes.bookAgain(
+                            collection, RecordStore.recordId(rows.key()), RawDocument.of(rows.value()), progress);
+                } else {
+                    changes.book(collection, term.nextRecord(collection), progress, keys);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.ostraka.node.transaction;
+
+import io.ostraka.command.transaction.TransactionId;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.node.prepared.PreparedRows;
+import io.ostraka.node.session.SessionWriter;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.Term;
+import io.ostraka.node.write.WriteLimits;
+import io.ostraka.node.write.WriteParts;
+import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.Rows;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonArray;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
+import org.jspecify.annotations.NullMarked;
+
+/** A coordinator's replicated commit decisions. Aborts are not stored. Thread-safe. */
+@NullMarked
+public final class CommitDecisions {
+    /** A commit that some of the other participants may not have applied. */
+    public record Decision(RecordId record, TransactionId id, List<ShardId> participants, BsonTimestamp time) {
+        private static Decision parse(RecordId record, RawDocument stored) {
+            return new Decision(
+                    record,
+                    TransactionId.parse(stored.find("_id").document()),
+                    stored.find("participants").value().asArray().stream()
+                            .map(name -> new ShardId(name.asString().getValue()))
+                            .toList(),
+                    stored.find("commitTimestamp").value().asTimestamp());
+        }
+    }
+
+    /** A transaction's final outcome, and its decision if that is still stored. */
+    public record Outcome(boolean committed, Optional<Decision> undelivered) {}
+
+    private final WriteParts parts;
+    private final Transactions transactions;
+    private final TransactionEnds ends;
+    private final PreparedWriter writer;
+
+    CommitDecisions(WriteParts parts, Transactions transactions, TransactionEnds ends) {
+        this.parts = parts;
+        this.transactions = transactions;
+        this.ends = ends;
+        writer = new PreparedWriter(parts);
+    }
+
+    public boolean isOpen(TransactionId id) {
+        return transactions.findOpen(id).isPresent();
+    }
+
+    /** Commits this shard's changes and stores the decision in one write, whose cluster time is the commit time. */
+    public Decision commit(
+            TransactionId id, List<ShardId> participants, BsonTimestamp lastPrepare, Operation operation) {
+        writer.createCollections(operation);
+        RecordId record;
+        try (LockedSession session = new LockedSession(parts, id, operation)) {
+            Transaction transaction = transactions.findOpen(id).orElseThrow(id::notFound);
+            RawBuilder decision = new RawBuilder()
+                    .put("_id", id.toRaw())
+                    .put(
+                            "participants",
+                            new BsonArray(participants.stream()
+                                    .map(shard -> new BsonString(shard.name()))
+                                    .toList()));
+            record = writer.insertStamped(
+                    session.term(), PreparedRows.COORDINATORS, decision, "commitTimestamp", transaction.changes());
+            parts.proposer().atLeast(lastPrepare);
+            ends.commitChanges(session, transaction);
+        }
+        try (View view = parts.views().open()) {
+            return read(view, record)
+                    .map(stored -> Decision.parse(record, stored))
+                    .filter(decision -> decision.id().equals(id))
+                    .orElseThrow(id::notFound);
+        }
+    }
+
+    /** Returns a transaction's outcome, after making sure that it can no longer change. */
+    public Outcome abortUnlessCommitted(TransactionId id, Operation operation) {
+        try (LockedSession session = new LockedSession(parts, id, operation);
+                View view = parts.views().open()) {
+            if (session.prepared().isPresent()) {
+                throw ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS.because(
+                        "Another shard coordinates this transaction. Use its latest recoveryToken.");
+            }
+            Optional<Decision> decision = PreparedRows.find(view, PreparedRows.COORDINATORS, id.toRaw())
+                    .map(found -> Decision.parse(found.id(), found.document()));
+            if (decision.isPresent() || transactions.isCommitted(new SessionWriter(parts), id)) {
+                return new Outcome(true, decision);
+            }
+            transactions.findOpen(id).ifPresent(transaction -> transactions.end(transaction, false));
+            session.confirmLeadership();
+            return new Outcome(false, Optional.empty());
+        }
+    }
+
+    public List<Decision> all() {
+        List<Decision> all = new ArrayList<>();
+        try (View view = parts.views().open()) {
+            view.find(PreparedRows.COORDINATORS).ifPresent(collection -> {
+                try (Rows rows = view.records(collection)) {
+                    for (boolean valid = rows.first(); valid; valid = rows.next()) {
+                        all.add(Decision.parse(RecordStore.recordId(rows.key()), RawDocument.of(rows.value())));
+                    }
+                }
+            });
+        }
+        return all;
+    }
+
+    /** Deletes decisions that all participants have applied. One caller at a time, with an operation that ends with its term. */
+    public void delete(List<Decision> decisions, Operation operation) {
+        for (int from = 0; from < decisions.size(); from += WriteLimits.PROPOSAL_DOCUMENTS) {
+            Term term = parts.terms().current();
+            operation.checkAlive();
+            ChangeList changes = parts.changes();
+            try (View view = parts.views().open()) {
+                for (Decision decision :
+                        decisions.subList(from, Math.min(decisions.size(), from + WriteLimits.PROPOSAL_DOCUMENTS))) {
+                    read(view, decision.record())
+                            .ifPresent(stored ->
+                                    writer.delete(PreparedRows.COORDINATORS, decision.record(), stored, changes));
+                }
+            }
+            parts.proposer().propose(term.locks().begin(), changes, operation);
+        }
+    }
+
+    private static Optional<RawDocument> read(View view, RecordId record) {
+        return view.document(view.catalog().get(PreparedRows.COORDINATORS), record);
+    }
+}

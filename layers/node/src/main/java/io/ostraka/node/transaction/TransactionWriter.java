@@ -1,0 +1,492 @@
+package io.ostraka.node.transaction;
+
+import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
+import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION;
+import static io.ostraka.core.error.ErrorCode.UPDATED_TOO_LARGE;
+import static io.ostraka.core.error.ErrorCode.WRITE_CONFLICT;
+
+import io.ostraka.command.dispatch.RetryLabels;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.key.KeyString;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.WriteScope;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.collection.CollectionWriter;
+import io.ostraka.node.index.IndexWriter;
+import io.ostraka.node.prepared.ReadScope;
+import io.ostraka.node.view.Selection;
+import io.ostraka.node.view.SnapshotPlacement;
+import io.ostraka.node.view.View;
+import io.ostraka.node.write.DocumentKeys;
+import io.ostraka.node.write.DocumentOwnership;
+import io.ostraka.node.write.Edit;
+import io.ostraka.node.write.EditOutcome;
+import io.ostraka.node.write.InsertOutcome;
+import io.ostraka.node.write.NewDocument;
+import io.ostraka.node.write.ReservedCollections;
+import io.ostraka.node.write.UniqueCheck;
+import io.ostraka.node.write.WriteError;
+import io.ostraka.node.write.WriteParts;
+import io.ostraka.query.execute.Execution;
+import io.ostraka.query.execute.Row;
+import io.ostraka.storage.KeyLookup;
+import io.ostraka.storage.Rows;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+
+/** Evaluates one statement's writes on a transaction's snapshot. A locked or since changed document is a write conflict. */
+@NullMarked
+public final class TransactionWriter {
+    /** The server's internal databases. */
+    private static final Set<String> OWN_DATABASES = Set.of("admin", "config", "local");
+
+    private static final RawDocument INSERTED = new RawBuilder().put("n", 1).build();
+
+    private final WriteParts parts;
+    private final Transaction transaction;
+    private final Operation operation;
+
+    public TransactionWriter(WriteParts parts, Transaction transaction, Operation operation) {
+        this.parts = parts;
+        this.transaction = transaction;
+        this.operation = operation;
+    }
+
+    public InsertOutcome insert(Namespace namespace, List<RawDocument> documents) {
+        CollectionEntry collection = writable(namespace);
+        try (RetryableStatements retryable = new RetryableStatements(parts, transaction, operation)) {
+            return insertAll(collection, documents, retryable);
+        }
+    }
+
+    private InsertOutcome insertAll(
+            CollectionEntry collection, List<RawDocument> documents, RetryableStatements retryable) {
+        int inserted = 0;
+        Optional<RawDocument> last = Optional.empty();
+        for (RawDocument document : documents) {
+            operation.checkAlive();
+            try {
+                retryable.begin(inserted);
+                last = Optional.of(insert(collection, document));
+                retryable.record(inserted, () -> INSERTED);
+                inserted++;
+            } catch (CommandException refused) {
+                if (endsStatement(refused)) {
+                    throw refused;
+                }
+                // The first error aborts the transaction, ordered or not: the rest would be in vain.
+                transaction.fail();
+                return new InsertOutcome(inserted, last, List.of(new WriteError(inserted, refused)));
+            }
+        }
+        retryable.store(collection);
+        return new InsertOutcome(inserted, last, List.of());
+    }
+
+    /** Whether an error fails the whole command rather than one document. */
+    private static boolean endsStatement(CommandException error) {
+        return RetryLabels.isTransient(error.code()) || error.code().kind() != ErrorCode.Kind.USER;
+    }
+
+    private RawDocument insert(CollectionEntry collection, RawDocument given) {
+        RawDocument document = parts.prepare(collection, given).compact();
+        parts.validators().check(collection, document, operation);
+        List<DocumentKeys> keys = parts.indexer().keys(collection, document);
+        Optional<byte[]> shardKey = DocumentOwnership.shardKey(collection, document);
+        RecordId id = transaction.term().nextRecord(collection);
+        lock(collection, id, shardKey);
+        transaction.markTouched(collection.ident(), id);
+        checkOwned(collection, shardKey);
+        take(collection, id, keys, List.of());
+        transaction.changes().insert(collection, id, document, keys, true);
+        wrote(collection, shardKey, document);
+        return document;
+    }
+
+    private void wrote(CollectionEntry collection, Optional<byte[]> shardKey, RawDocument document) {
+        if (transaction.changes().needsDiskSpace()) {
+            parts.proposer().checkDisk();
+        }
+        transaction.markChanged(collection.uuid());
+        shardKey.ifPresent(key -> parts.guard().wrote(collection, key, document.size()));
+        transaction.publishChanges();
+    }
+
+    private void lock(CollectionEntry collection, RecordId id, Optional<byte[]> shardKey) {
+        if (!transaction.locks().tryDocument(collection.ident(), id, shardKey)) {
+            throw conflict(collection);
+        }
+    }
+
+    private static CommandException conflict(CollectionEntry collection) {
+        return WRITE_CONFLICT.because(
+                "Write conflict during a transaction: a document or key of %s was changed by another "
+                        + "operation. Retry the transaction.",
+                collection.namespace());
+    }
+
+    /** Locks a collection for writing, and creates it if it is missing. */
+    private CollectionEntry writable(Namespace namespace) {
+        parts.checkAccess(operation, namespace, ReservedCollections.Access.DOCUMENTS);
+        Optional<CollectionEntry> found = found(namespace);
+        if (found.isEmpty()) {
+            parts.guard().checkImplicitCreate(operation, namespace);
+            var _ = create(namespace, CollectionWriter.Definition.PLAIN);
+            return transaction.view().catalog().get(namespace);
+        }
+        CollectionEntry collection = found.get();
+        collection.checkIsCollection();
+        if (collection.capped().isPresent()) {
+            throw OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
+                    "Collection '%s' is a capped collection. Writes in transactions are not allowed on capped collections.",
+                    namespace);
+        }
+        if (!transaction.hasCreated(namespace)) {
+            share(collection);
+        }
+        return collection;
+    }
+
+    private Optional<CollectionEntry> found(Namespace namespace) {
+        return found(namespace, new ReadScope(namespace::equals, _ -> false));
+    }
+
+    private Optional<CollectionEntry> found(Namespace namespace, ReadScope scope) {
+        if (OWN_DATABASES.contains(namespace.database())) {
+            throw OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
+                    "Cannot perform operations on the collections of '%s' in a transaction", namespace.database());
+        }
+        Optional<CollectionEntry> collection =
+                transaction.viewOf(scope, operation).find(namespace);
+        if (transaction.routing().isPresent()) {
+            SnapshotPlacement.check(
+                    operation, namespace, collection, parts.views().catalog().find(namespace));
+        }
+        parts.checkWrite(operation, namespace, collection);
+        return collection;
+    }
+
+    /** Blocks DDL on a collection, and checks that none has run since the snapshot. */
+    private void share(CollectionEntry collection) {
+        if (!transaction.isLocked(collection.namespace())) {
+            transaction.locks().collectionLate(collection.namespace(), false, operation);
+            var _ = transaction.markLocked(collection.namespace());
+        }
+        Optional<CollectionEntry> now = parts.views().catalog().byIdent(collection.ident());
+        if (now.isEmpty() || !isSame(now.get(), collection)) {
+            throw WRITE_CONFLICT.because(
+                    "Write conflict during a transaction: collection %s was dropped, renamed or modified "
+                            + "since it began. Retry the transaction.",
+                    collection.namespace());
+        }
+    }
+
+    /** Compares two catalog entries, ignoring multikey flags and chunk ownership. */
+    private static boolean isSame(CollectionEntry now, CollectionEntry then) {
+        return now.namespace().equals(then.namespace())
+                && now.options().equals(then.options())
+                && shapes(now).equals(shapes(then));
+    }
+
+    private static List<IndexEntry> shapes(CollectionEntry collection) {
+        return collection.indexes().stream()
+                .map(index -> new IndexEntry(index.ident(), index.definition(), index.state(), 0))
+                .toList();
+    }
+
+    private void checkOwned(CollectionEntry collection, Optional<byte[]> shardKey) {
+        CollectionEntry now =
+                parts.views().catalog().byIdent(collection.ident()).orElse(collection);
+        switch (DocumentOwnership.of(now, collection, shardKey)) {
+            case OWNED -> {}
+            case UNOWNED -> throw parts.guard().unowned(operation, now);
+            case BLOCKED ->
+                throw WRITE_CONFLICT.because(
+                        "A range of %s is being migrated to another shard. Retry the transaction.",
+                        collection.namespace());
+        }
+    }
+
+    /** Locks a document's unique keys, and checks that they are free both in the snapshot and now. */
+    private void take(CollectionEntry collection, RecordId id, List<DocumentKeys> keys, List<DocumentKeys> before) {
+        lockKeys(collection, keys);
+        // A prepared transaction that held one of these keys has been decided by now.
+        try (UniqueCheck unique = new UniqueCheck(transaction.viewOf(ReadScope.NOTHING, operation), collection)) {
+            unique.take(id, keys, before);
+        }
+        try (View now = parts.views().open()) {
+            for (int i = 0; i < keys.size(); i++) {
+                DocumentKeys each = keys.get(i);
+                Set<KeyString> kept =
+                        before.isEmpty() ? Set.of() : before.get(i).keys();
+                if (each.index().guardsKeys()) {
+                    for (KeyString key : each.keys()) {
+                        if (!kept.contains(key) && isTaken(now, collection, each.index(), key)) {
+                            throw conflict(collection);
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    private void lockKeys(CollectionEntry collection, List<DocumentKeys> keys) {
+        if (!transaction.locks().tryKeys(UniqueCheck.toLock(keys))) {
+            throw conflict(collection);
+        }
+    }
+
+    /** Whether a document that this transaction has not written holds a key now. */
+    private boolean isTaken(View now, CollectionEntry collection, IndexEntry index, KeyString key) {
+        try (KeyLookup equal = now.lookup(index)) {
+            for (boolean on = equal.first(key.bytes()); on; on = equal.next()) {
+                RecordId id = equal.record();
+                boolean counts = !transaction.hasTouched(collection.ident(), id)
+                        && now.document(collection, id)
+                                .filter(document -> View.owns(collection, document))
+                                .isPresent();
+                if (counts) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
+    public EditOutcome one(
+            Namespace namespace,
+            Selection selection,
+            Edit edit,
+            Optional<Supplier<RawDocument>> upsert,
+            Function<EditOutcome, RawDocument> result) {
+        return failing(() -> {
+            try (RetryableStatements retryable = new RetryableStatements(parts, transaction, operation)) {
+                retryable.begin(0);
+                EditOutcome outcome = first(namespace, selection, edit, upsert);
+                if (outcome.modified() > 0 || outcome.upserted().isPresent()) {
+                    retryable.record(0, () -> result.apply(outcome));
+                    retryable.store(transaction.view().catalog().get(namespace));
+                }
+                return outcome;
+            }
+        });
+    }
+
+    /** Aborts the transaction on an error, even one that is reported as a write error. */
+    private <T> T failing(Supplier<T> write) {
+        try {
+            return write.get();
+        } catch (CommandException refused) {
+            transaction.fail();
+            throw refused;
+        }
+    }
+
+    private EditOutcome first(
+            Namespace namespace, Selection selection, Edit edit, Optional<Supplier<RawDocument>> upsert) {
+        Optional<CollectionEntry> collection = found(namespace, ReadScope.of(namespace, selection));
+        Optional<Row> row = collection.flatMap(entry -> {
+            try (Execution execution = selection.open(transaction.view(), entry)) {
+                return Optional.ofNullable(execution.next());
+            }
+        });
+        if (row.isPresent()) {
+            CollectionEntry entry = writable(namespace);
+            return edited(entry, row.get().id(), row.get().document(), edit, false);
+        }
+        if (upsert.isEmpty()) {
+            return EditOutcome.NOTHING;
+        }
+        CollectionEntry entry = writable(namespace);
+        RawDocument document = parts.prepare(entry, upsert.get().get()).compact();
+        if (!relocates(entry, document)) {
+            return new EditOutcome(insert(entry, document));
+        }
+        parts.validators().check(entry, document, operation);
+        transaction.relocate(document);
+        return new EditOutcome(document);
+    }
+
+    /** Whether a document belongs to another shard, and a router can insert it there. */
+    private boolean relocates(CollectionEntry collection, RawDocument document) {
+        return transaction.routing().isPresent() && !View.owns(collection, document);
+    }
+
+    public EditOutcome many(Namespace namespace, Selection selection, Edit edit, Optional<WriteScope> within) {
+        return failing(() -> all(namespace, selection, edit, within));
+    }
+
+    private EditOutcome all(Namespace namespace, Selection selection, Edit edit, Optional<WriteScope> within) {
+        Optional<CollectionEntry> collection = found(namespace, ReadScope.of(namespace, selection));
+        if (collection.isEmpty()) {
+            return EditOutcome.NOTHING;
+        }
+        // All before the first is edited: what an edit lays over the View must not be found again.
+        TreeMap<RecordId, RawDocument> all = new TreeMap<>();
+        long bytes = 0;
+        try (Execution execution = selection.open(transaction.view(), collection.get())) {
+            for (Row row = execution.next(); row != null; row = execution.next()) {
+                if (within.isEmpty() || isWithin(within.get(), collection.get(), row.document())) {
+                    all.put(row.id(), row.document());
+                    bytes += row.document().size();
+                    transaction.changes().checkTransaction(bytes);
+                }
+            }
+        }
+        if (all.isEmpty()) {
+            return EditOutcome.NOTHING;
+        }
+        CollectionEntry entry = writable(namespace);
+        long modified = 0;
+        for (var each : all.entrySet()) {
+            operation.checkAlive();
+            modified +=
+                    edited(entry, each.getKey(), each.getValue(), edit, true).modified();
+        }
+        return new EditOutcome(all.size(), modified, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    private static boolean isWithin(WriteScope within, CollectionEntry collection, RawDocument document) {
+        return within.contains(DocumentOwnership.shardKey(collection, document), document);
+    }
+
+    private EditOutcome edited(CollectionEntry collection, RecordId id, RawDocument before, Edit edit, boolean many) {
+        Optional<byte[]> keyBefore = DocumentOwnership.shardKey(collection, before);
+        if (!transaction.hasTouched(collection.ident(), id)) {
+            lock(collection, id, keyBefore);
+            checkUnchanged(collection, id);
+            transaction.markTouched(collection.ident(), id);
+        }
+        checkOwned(collection, keyBefore);
+        Optional<RawDocument> after = edit.applyIn(collection, before);
+        EditOutcome outcome =
+                new EditOutcome(1, edit.modifies(before, after) ? 1 : 0, Optional.empty(), Optional.of(before), after);
+        if (outcome.modified() == 0) {
+            return outcome;
+        }
+        List<DocumentKeys> keysBefore = parts.indexer().keys(collection, before);
+        // An insert of a key that this write frees must wait for the outcome.
+        lockKeys(collection, keysBefore);
+        after.ifPresent(document -> checkAfter(collection, id, before, document, many));
+        if (after.isEmpty() || relocates(collection, after.get())) {
+            after.ifPresent(transaction::relocate);
+            transaction.changes().delete(collection, id, before, keysBefore, true);
+            wrote(collection, Optional.empty(), before);
+            return outcome;
+        }
+
+        List<DocumentKeys> keysAfter = parts.indexer().keys(collection, after.get());
+        take(collection, id, keysAfter, keysBefore);
+        transaction.changes().editedBy(edit);
+        transaction.changes().update(collection, id, before, after.get(), keysBefore, keysAfter, true);
+        wrote(collection, keyBefore, after.get());
+        return outcome;
+    }
+
+    /** Checks, under the document's lock, that it has not changed since the snapshot. */
+    private void checkUnchanged(CollectionEntry collection, RecordId id) {
+        try (View now = parts.views().open()) {
+            if (now.hasChangedSince(transaction.snapshotTime(), collection, id)) {
+                throw conflict(collection);
+            }
+        }
+    }
+
+    private void checkAfter(
+            CollectionEntry collection, RecordId id, RawDocument before, RawDocument after, boolean many) {
+        if (after.size() > NewDocument.MAX_BYTES) {
+            throw UPDATED_TOO_LARGE.because("Resulting document after update is larger than %d", NewDocument.MAX_BYTES);
+        }
+        parts.validators().check(collection, before, after, operation);
+        Optional<byte[]> keyBefore = DocumentOwnership.shardKey(collection, before);
+        Optional<byte[]> keyAfter = DocumentOwnership.shardKey(collection, after);
+        if (keyBefore.isEmpty() || keyAfter.isEmpty() || Arrays.equals(keyBefore.get(), keyAfter.get())) {
+            return;
+        }
+        if (many) {
+            throw INVALID_OPTIONS.because(
+                    "Multi-update operations are not allowed when updating the shard key field. Update one "
+                            + "document at a time.");
+        }
+        if (relocates(collection, after)) {
+            return;
+        }
+        if (!View.owns(collection, after)) {
+            throw DocumentOwnership.wouldChangeOwningShard();
+        }
+        transaction.locks().concerns(collection.ident(), id, keyAfter.get());
+        checkOwned(collection, keyAfter);
+    }
+
+    /** Creates a collection that becomes visible at commit. Returns false if it exists with the same options. */
+    public boolean create(Namespace namespace, CollectionWriter.Definition definition) {
+        Optional<CollectionEntry> existing = found(namespace);
+        if (existing.isPresent()) {
+            CollectionWriter.checkSame(existing.get(), definition);
+            return false;
+        }
+        if (transaction.markLocked(namespace)) {
+            transaction.locks().collectionLate(namespace, true, operation);
+        }
+        Optional<CollectionEntry> now = parts.views().catalog().find(namespace);
+        if (now.isPresent()) {
+            throw WRITE_CONFLICT.because(
+                    "Write conflict during a transaction: collection %s was created since it began. Retry the"
+                            + " transaction.",
+                    namespace);
+        }
+        parts.checkDdl(operation, namespace, now);
+        CollectionWriter.addCreate(parts, transaction.term(), namespace, definition, transaction.changes());
+        transaction.markCreated(namespace);
+        transaction.publishChanges();
+        transaction.markChanged(transaction.view().catalog().get(namespace).uuid());
+        return true;
+    }
+
+    /** Creates indexes on a collection that this transaction created and that is still empty. */
+    public IndexWriter.Created createIndexes(
+            Namespace namespace, List<io.ostraka.query.index.IndexDefinition> definitions) {
+        boolean made = found(namespace).isEmpty();
+        if (made) {
+            parts.guard().checkImplicitCreate(operation, namespace);
+            made = create(namespace, CollectionWriter.Definition.PLAIN);
+        }
+        CollectionEntry collection = transaction.view().catalog().get(namespace);
+        int before = collection.indexes().size();
+        List<io.ostraka.query.index.IndexDefinition> missing = new ArrayList<>();
+        for (var definition : definitions) {
+            if (!IndexWriter.isThere(collection, definition)) {
+                missing.add(definition);
+            }
+        }
+        if (!missing.isEmpty() && (!transaction.hasCreated(namespace) || hasDocuments(collection))) {
+            throw OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
+                    "Cannot create new indexes on existing collection %s in a multi-document transaction.", namespace);
+        }
+        for (var definition : missing) {
+            IndexWriter.addReady(parts.views(), transaction.term(), collection, definition, transaction.changes());
+        }
+        transaction.publishChanges();
+        return new IndexWriter.Created(
+                before, transaction.view().catalog().get(namespace).indexes().size(), made);
+    }
+
+    private boolean hasDocuments(CollectionEntry collection) {
+        try (Rows rows = transaction.view().records(collection)) {
+            return rows.first();
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package io.ostraka.node.view;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.KeyString;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.node.heat.KeySampler;
+import io.ostraka.query.execute.BlockSource;
+import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.query.index.IndexKeyRange;
+import io.ostraka.query.plan.PlannedIndex;
+import io.ostraka.storage.RecordScan;
+import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.Rows;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.bson.BsonMaxKey;
+import org.bson.BsonMinKey;
+
+/** One collection in one View, for the query engine. One thread at a time; lives as long as the View. */
+public final class CollectionSource implements TailedSource {
+    private static final IndexKeyRange EVERY_KEY = new IndexKeyRange(
+            KeyString.builder().add(new BsonMinKey(), false).before(),
+            KeyString.builder().add(new BsonMaxKey(), false).after());
+
+    private static final int CHECKS_BEFORE_SHORTCUT = 32;
+
+    private long ownershipChecks;
+    private boolean ownsAll;
+    private final View view;
+    private final ReadableCollection collection;
+    private final boolean counted;
+    private final KeySampler.Reader sampler;
+    private final Set<Integer> used = new HashSet<>(4); // each counts once for a plan, however many ranges it has
+
+    public CollectionSource(View view, ReadableCollection collection) {
+        this(view, collection, true);
+    }
+
+    /** @param counted whether the plan counts as one that uses its indexes */
+    CollectionSource(View view, ReadableCollection collection, boolean counted) {
+        this.view = view;
+        this.collection = collection;
+        this.counted = counted;
+        sampler = view.sampler(collection);
+    }
+
+    /** The indexes a plan may use. */
+    public static List<PlannedIndex> indexes(ReadableCollection collection) {
+        List<PlannedIndex> ready = new ArrayList<>(collection.indexes().size());
+        for (IndexEntry index : collection.indexes()) {
+            if (index.isReady() && index.hasCurrentKeys()) {
+                ready.add(new PlannedIndex(index.definition(), index.multikey()));
+            }
+        }
+        return ready;
+    }
+
+    /** What the indexes are that a plan may use. */
+    public static List<IndexDefinition> definitions(Optional<ReadableCollection> collection) {
+        return collection
+                .map(entry ->
+                        indexes(entry).stream().map(PlannedIndex::definition).toList())
+                .orElse(List.of());
+    }
+
+    @Override
+    public Walk<Stored> records(boolean backwards) {
+        if (counted) {
+            view.scanned(collection, false);
+        }
+        return collection.isClustered() ? byId(backwards) : byRecord(backwards);
+    }
+
+    /** The records in the order of their {@code _id}s. */
+    private Walk<Stored> byId(boolean backwards) {
+        Walk<Entry> entries = entries(collection.idIndex().definition(), EVERY_KEY, backwards);
+        return new Walk<>() {
+            @Override
+            public Stored next() {
+                for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
+                    Optional<RawDocument> document = fetch(entry.id());
+                    if (document.isPresent()) {
+                        return new Stored(entry.id(), document.get());
+                    }
+                }
+                return null;
+            }
+
+            @Override
+            public void close() {
+                entries.close();
+            }
+        };
+    }
+
+    private Walk<Stored> byRecord(boolean backwards) {
+        if (!backwards) {
+            return recordsAfter(Optional.empty());
+        }
+        Rows rows = view.records(collection);
+        return new Walk<>() {
+            private boolean started;
+            private boolean ended;
+
+            @Override
+            public Stored next() {
+                ended = ended || !(started ? rows.previous() : rows.last());
+                started = true;
+                return ended
+                        ? null
+                        : new Stored(RecordStore.recordId(rows.key()), sampler.examined(RawDocument.of(rows.value())));
+            }
+
+            @Override
+            public void close() {
+                ended = true;
+                rows.close();
+            }
+        };
+    }
+
+    @Override
+    public boolean isThere(RecordId id) {
+        return fetch(id).isPresent();
+    }
+
+    @Override
+    public Walk<Stored> recordsAfter(Optional<RecordId> last) {
+        RecordScan scan = new RecordScan(
+                view.store(),
+                new RecordStore(collection.ident()),
+                last.map(RecordId::number).orElse(0L));
+        return new Walk<>() {
+            @Override
+            public Stored next() {
+                byte[] document = scan.next();
+                return document == null ? null : new Stored(scan.id(), sampler.examined(RawDocument.of(document)));
+            }
+
+            @Override
+            public void close() {
+                scan.close();
+            }
+        };
+    }
+
+    @Override
+    public Walk<Entry> entries(IndexDefinition definition, IndexKeyRange range, boolean backwards) {
+        return entries(definition, List.of(range), backwards, true);
+    }
+
+    @Override
+    public Walk<Entry> entries(
+            IndexDefinition definition, List<IndexKeyRange> ranges, boolean backwards, boolean keys) {
+        IndexEntry index = collection.index(definition.name()).orElseThrow();
+        if (counted && used.add(index.ident())) {
+            view.used(index);
+        }
+        return new IndexRangeScan(view, index, ranges, backwards, keys);
+    }
+
+    @Override
+    public Optional<RawDocument> fetch(RecordId id) {
+        Optional<RawDocument> document = view.document(collection, id);
+        if (document.isPresent()) {
+            sampler.examined(document.get());
+        }
+        return document;
+    }
+
+    @Override
+    public boolean owns(RawDocument document) {
+        if (++ownershipChecks == CHECKS_BEFORE_SHORTCUT) {
+            ownsAll = view.hasNoOrphans(collection);
+        }
+        return ownsAll || View.owns(collection, document);
+    }
+
+    @Override
+    public Optional<BlockSource> blocks() {
+        if (counted) {
+            view.scanned(collection, false);
+        }
+        return Optional.of(new CollectionBlocks(view, collection.ident()));
+    }
+}

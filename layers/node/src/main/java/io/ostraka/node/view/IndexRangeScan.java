@@ -1,0 +1,123 @@
+package io.ostraka.node.view;
+
+import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.query.execute.Source;
+import io.ostraka.query.index.IndexKeyRange;
+import io.ostraka.storage.IndexStore;
+import io.ostraka.storage.Rows;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Scans ranges of an index with one pooled iterator. Not thread-safe. */
+@NullMarked
+final class IndexRangeScan implements Source.Walk<Source.Entry> {
+    private static final int FEW_RANGES = 8;
+    private static final byte[] NOT_READ = new byte[0];
+    private final IndexStore store;
+    private final Rows rows;
+    private final Iterator<IndexKeyRange> ranges;
+    private final boolean backwards;
+    private final boolean keys;
+    private byte[] end = NOT_READ;
+    /** The end of the last range, if the iterator runs on from one range to the next. */
+    private final byte @Nullable [] commonEnd;
+
+    /** The key at which the next step continues, if it must seek. */
+    private byte @Nullable [] target;
+
+    private boolean started;
+    private boolean onRow;
+    private boolean inRange;
+    private boolean closed;
+
+    IndexRangeScan(View view, IndexEntry index, List<IndexKeyRange> ranges, boolean backwards, boolean keys) {
+        index.checkReadable();
+        store = new IndexStore(index.ident());
+        rows = store.ranges(view.store());
+        this.ranges = ranges.iterator();
+        this.backwards = backwards;
+        this.keys = keys;
+        commonEnd = !backwards && ranges.size() > FEW_RANGES && !rows.hasTombstones()
+                ? store.from(ranges.getLast().high())
+                : null;
+    }
+
+    @Override
+    public Source.@Nullable Entry next() {
+        byte[] key = inRange ? keyInRange(advance()) : null;
+        while (key == null && !closed && ranges.hasNext()) {
+            IndexKeyRange range = ranges.next();
+            byte[] low = store.from(range.low());
+            byte[] high = store.from(range.high());
+            end = backwards ? low : high;
+            key = keyInRange(enter(low, high));
+        }
+        if (key == null) {
+            close();
+            return null;
+        }
+        inRange = true;
+        return new Source.Entry(
+                keys ? IndexStore.keyString(key) : NOT_READ,
+                keys ? rows.shortValue() : NOT_READ,
+                IndexStore.recordId(key));
+    }
+
+    @Override
+    public void seek(byte[] key) {
+        target = inRange ? store.from(key) : null;
+    }
+
+    private boolean advance() {
+        byte[] key = target;
+        if (key == null) {
+            return backwards ? rows.previous() : rows.next();
+        }
+        target = null;
+        return backwards ? rows.seekBack(key) : rows.seek(key);
+    }
+
+    @Override
+    public long skip(long count) {
+        long skipped = 0;
+        while (skipped < count) {
+            if (inRange && !backwards && commonEnd == null && rows.endsExactly()) {
+                skipped += rows.skip(count - skipped);
+                inRange = skipped == count;
+            } else if (next() == null) {
+                break;
+            } else {
+                skipped++;
+            }
+        }
+        return skipped;
+    }
+
+    /** Positions the iterator for a range. No seek is needed if the previous range ended in or beyond it. */
+    private boolean enter(byte[] low, byte[] high) {
+        if (commonEnd == null) {
+            return rows.seekRange(low, high, backwards);
+        }
+        if (!started) {
+            started = true;
+            return rows.seekRange(low, commonEnd, false);
+        }
+        return onRow && (Arrays.compareUnsigned(rows.key(), low) >= 0 || rows.seek(low));
+    }
+
+    private byte @Nullable [] keyInRange(boolean found) {
+        onRow = found;
+        byte[] key = found ? rows.key() : null;
+        return key != null && (Arrays.compareUnsigned(key, end) >= 0) == backwards ? key : null;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        inRange = false;
+        rows.close();
+    }
+}

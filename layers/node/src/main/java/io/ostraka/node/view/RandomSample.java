@@ -1,0 +1,75 @@
+package io.ostraka.node.view;
+
+import io.ostraka.core.key.RecordId;
+import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.query.filter.Filter;
+import io.ostraka.query.pipeline.Pipeline;
+import io.ostraka.query.plan.FindQuery;
+import io.ostraka.query.plan.PlanNode;
+import io.ostraka.query.stage.Stage;
+import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.Rows;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Answers a leading {@code $sample} by probing random record numbers. Probes that miss are discarded, so the sample is
+ * uniform and has no duplicates.
+ */
+@NullMarked
+final class RandomSample {
+    /** Bounds the memory of the drawn IDs. */
+    private static final int MAX_SIZE = 50_000;
+    /** A scan is cheaper than more probes than this fraction of the documents. */
+    private static final int DOCUMENTS_PER_PROBE = 10;
+
+    private RandomSample() {}
+
+    /** Returns empty if the pipeline does not start with a small sample of a whole collection. */
+    static Optional<PipelinePlan> draw(View view, ReadableCollection collection, Selection selection, Pipeline rest) {
+        FindQuery query = selection.query();
+        if (rest.stages().isEmpty()
+                || !(rest.stages().getFirst() instanceof Stage.Sample sample)
+                || sample.part() == Stage.Group.Part.COMBINE
+                || sample.count() > MAX_SIZE
+                || !query.filter().isEverything()
+                || query.limit() > 0
+                || query.hint().isPresent()
+                || !query.metadata().isEmpty()
+                || view.shown(collection).isPresent()) {
+            return Optional.empty();
+        }
+        long population = view.totals(collection).owned();
+        long probes = population / DOCUMENTS_PER_PROBE;
+        Set<RecordId> drawn = new LinkedHashSet<>();
+        try (Rows rows = view.records(collection)) {
+            if (sample.count() > probes || !rows.first()) {
+                return Optional.empty();
+            }
+            long first = RecordStore.recordId(rows.key()).number();
+            long last = rows.last() ? RecordStore.recordId(rows.key()).number() : first;
+            RandomGenerator random = selection.context().splitRandom();
+            CollectionSource source = new CollectionSource(view, collection, false);
+            while (drawn.size() < sample.count()) {
+                if (probes-- == 0) {
+                    return Optional.empty();
+                }
+                selection.context().interruption().check();
+                RecordId id = RecordId.of(random.nextLong(first, last + 1));
+                if (view.document(collection, id).filter(source::owns).isPresent()) {
+                    drawn.add(id);
+                }
+            }
+        }
+        List<Stage> stages = new ArrayList<>(rest.stages());
+        stages.set(0, new Stage.Sample(sample.count(), sample.part(), sample.tells(), population));
+        return Optional.of(new PipelinePlan(
+                new PlanNode.Fetch(new PlanNode.RandomRecords(List.copyOf(drawn)), Filter.EVERYTHING),
+                new Pipeline(stages)));
+    }
+}

@@ -1,0 +1,124 @@
+package io.ostraka.sharding.reshard;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Ids;
+import io.ostraka.node.apply.Totals;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.view.View;
+import io.ostraka.node.view.Views;
+import io.ostraka.node.write.Indexer;
+import io.ostraka.sharding.protocol.Replies.ReshardSampleReply;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardEstimateReply;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardEstimateRequest;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardSampleRequest;
+import io.ostraka.sharding.shard.SupportingIndex;
+import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.Rows;
+import io.ostraka.storage.directory.DataFolder;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** Samples a shard's documents to plan a resharding operation. A small collection is read completely. */
+@NullMarked
+final class KeySample {
+    private static final int SEEKS_PER_SAMPLE = 20;
+    private static final int ESTIMATE_SAMPLES = 2_000;
+    /** An index entry holds the index and record IDs besides its key. */
+    private static final int ENTRY_OVERHEAD_BYTES = 20;
+
+    private final Views views;
+    private final Indexer indexer;
+    private final Ids random;
+    private final Supplier<DataFolder.Disk> disk;
+
+    KeySample(Views views, Indexer indexer, Ids random, Supplier<DataFolder.Disk> disk) {
+        this.views = views;
+        this.indexer = indexer;
+        this.random = random;
+        this.disk = disk;
+    }
+
+    /** Returns {@code {documents, keys}}, from which the coordinator chooses chunk bounds. */
+    BsonDocument keys(ReshardSampleRequest request) {
+        List<BsonDocument> keys = new ArrayList<>();
+        Totals totals = sample(
+                request.namespace(),
+                request.count(),
+                (_, document) -> keys.add(request.key().boundOf(document)));
+        return new ReshardSampleReply(totals.owned(), keys).toBson();
+    }
+
+    ReshardEstimateReply sizes(ReshardEstimateRequest request) {
+        views.catalog().find(request.namespace()).ifPresent(collection -> {
+            SupportingIndex rules = new SupportingIndex(request.namespace(), request.key(), false, true, true);
+            rules.checkCollation(collection, request.simpleCollation());
+            var _ = rules.missing(Optional.of(collection), true);
+        });
+        List<ReshardEstimateReply.Sample> samples = new ArrayList<>();
+        Totals totals = sample(request.namespace(), ESTIMATE_SAMPLES, (collection, document) -> {
+            byte[] key = request.key().keyOf(document);
+            IntSummaryStatistics entries = indexer.keys(collection, document).stream()
+                    .flatMap(index -> index.keys().stream())
+                    .mapToInt(entry -> entry.bytes().length + ENTRY_OVERHEAD_BYTES)
+                    .summaryStatistics();
+            // The new shard key may need an index of its own.
+            entries.accept(key.length + ENTRY_OVERHEAD_BYTES);
+            samples.add(new ReshardEstimateReply.Sample(
+                    new BsonBinary(key), document.size(), (int) entries.getSum(), (int) entries.getCount()));
+        });
+        DataFolder.Disk space = disk.get();
+        return new ReshardEstimateReply(
+                space.totalBytes() - space.usedBytes(), totals.owned(), totals.ownedBytes(), samples);
+    }
+
+    private Totals sample(Namespace namespace, int count, BiConsumer<CollectionEntry, RawDocument> consumer) {
+        try (View view = views.open()) {
+            CollectionEntry collection = view.find(namespace).orElse(null);
+            if (collection == null) {
+                return Totals.ZERO;
+            }
+            Totals totals = view.totals(collection);
+            try (Rows rows = view.records(collection)) {
+                if (totals.owned() <= count) {
+                    for (boolean valid = rows.first(); valid; valid = rows.next()) {
+                        var _ = offer(collection, rows, consumer);
+                    }
+                } else if (rows.last()) {
+                    long last = RecordStore.recordId(rows.key()).number();
+                    RecordStore store = new RecordStore(collection.ident());
+                    // The first record after a gap is hit more often than others, so it must not count twice.
+                    Set<RecordId> seen = new HashSet<>();
+                    for (int seeks = 0, taken = 0; seeks < SEEKS_PER_SAMPLE * count && taken < count; seeks++) {
+                        if (rows.seek(store.key(RecordId.of(1 + Math.floorMod(random.random(), last))))
+                                && seen.add(RecordStore.recordId(rows.key()))
+                                && offer(collection, rows, consumer)) {
+                            taken++;
+                        }
+                    }
+                }
+            }
+            return totals;
+        }
+    }
+
+    private static boolean offer(
+            CollectionEntry collection, Rows rows, BiConsumer<CollectionEntry, RawDocument> consumer) {
+        RawDocument document = RawDocument.of(rows.value());
+        boolean owned = View.owns(collection, document);
+        if (owned) {
+            consumer.accept(collection, document);
+        }
+        return owned;
+    }
+}

@@ -1,0 +1,82 @@
+package io.ostraka.storage;
+
+import io.ostraka.storage.files.NativeLibrary;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.LRUCache;
+import org.rocksdb.WriteBufferManager;
+
+/**
+ * What all engines of one process share: a block cache, the write buffers charged to it, and the bounds. Made once,
+ * passed to every {@link Engine}, closed after the last of them. Safe for many threads.
+ */
+public final class StorageResources implements AutoCloseable {
+    /** The part of the block cache that a scan cannot evict: index, filter and repeatedly read blocks. */
+    private static final double PROTECTED_SHARE = 0.8;
+
+    private final StorageLimits limits;
+    private final LRUCache cache;
+    private final ValueReader values = new ValueReader();
+    private final WriteBufferManager writeBuffers;
+    private final BloomFilter filter;
+    private final RecordRing[] rings = new RecordRing[RecordCache.RINGS];
+    private final AtomicInteger stores = new AtomicInteger();
+
+    private StorageResources(StorageLimits limits, int processors) {
+        this.limits = limits;
+        // Index and filter blocks can take a megabyte each, so small machines get few, large partitions.
+        int partitionBits = Math.clamp(Integer.SIZE - Integer.numberOfLeadingZeros(processors), 2, 6);
+        cache = new LRUCache(limits.rocksCacheBytes(), partitionBits, false, PROTECTED_SHARE);
+        long indexBytes =
+                Math.min(limits.recordCacheBytes() / 24, Runtime.getRuntime().maxMemory() / 32);
+        Arrays.setAll(rings, _ -> new RecordRing(limits.recordCacheBytes() / rings.length, indexBytes / rings.length));
+        // No stalls: a writer that waits for the flush of another engine's buffers would tie members to each other.
+        writeBuffers = new WriteBufferManager(limits.writeBufferBytes(), cache, false);
+        filter = new BloomFilter(10);
+    }
+
+    public static StorageResources open(StorageLimits limits) {
+        NativeLibrary.load();
+        return new StorageResources(limits, Runtime.getRuntime().availableProcessors());
+    }
+
+    public StorageLimits limits() {
+        return limits;
+    }
+
+    RecordCache newRecordCache() {
+        return new RecordCache(rings, stores.incrementAndGet(), limits.recordCacheBytes());
+    }
+
+    ValueReader values() {
+        return values;
+    }
+
+    LRUCache cache() {
+        return cache;
+    }
+
+    WriteBufferManager writeBuffers() {
+        return writeBuffers;
+    }
+
+    BloomFilter filter() {
+        return filter;
+    }
+
+    /** Bytes of the block and record caches in use now. */
+    public long cacheUsedBytes() {
+        return cache.getUsage()
+                + Arrays.stream(rings).mapToLong(RecordRing::usedBytes).sum();
+    }
+
+    /** Only after the last engine that uses them has closed. */
+    @Override
+    public void close() {
+        Arrays.stream(rings).forEach(RecordRing::close);
+        filter.close();
+        writeBuffers.close();
+        cache.close();
+    }
+}

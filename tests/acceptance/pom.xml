@@ -1,0 +1,47 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../..</relativePath></parent>
+  <artifactId>ostraka-acceptance</artifactId>
+  <properties>
+    <!-- The simulation says who runs virtual threads, for which the JDK has no public way yet. -->
+    <test.opens>--add-opens=java.base/java.lang=ALL-UNNAMED</test.opens>
+    <forkCount>${test.forks}</forkCount>
+  </properties>
+  <dependencies>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-server</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-console</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-lab</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-backup</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.mongodb</groupId><artifactId>mongodb-driver-sync</artifactId><version>${driver.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-junit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <!-- Builds what ArchiveTest packages. -->
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-distribution</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
+    <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>0.27.0</version><scope>test</scope>
+      <exclusions><exclusion><groupId>com.google.guava</groupId><artifactId>guava</artifactId></exclusion><exclusion><groupId>org.glassfish.jaxb</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>0.30.0</version><scope>test</scope></dependency>
+    <!-- What the program needs beside the embedded cluster: tests start it as a process on their own class path. -->
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml.version}</version><scope>test</scope></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <!-- For build-support/lint/check.sh. -->
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <phase>test-compile</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration><outputFile>${project.build.directory}/classpath</outputFile><excludeTypes>pom</excludeTypes></configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

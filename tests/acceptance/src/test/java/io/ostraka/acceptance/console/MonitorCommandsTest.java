@@ -1,0 +1,219 @@
+package io.ostraka.acceptance.console;
+
+import static io.ostraka.acceptance.console.ConsoleCluster.documents;
+import static io.ostraka.acceptance.console.ConsoleCluster.list;
+import static io.ostraka.acceptance.support.Awaiting.await;
+import static io.ostraka.acceptance.support.Templates.format;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.server.embedded.ClusterSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MonitorCommandsTest {
+    private static ConsoleCluster console;
+
+    @BeforeAll
+    static void start() throws IOException {
+        console = new ConsoleCluster(
+                ClusterSettings.DEFAULT.withShards(2).withRouters(2).withChunkMegabytes(1));
+        console.admin.run("{balancerStop: 1}");
+    }
+
+    @AfterAll
+    static void stop() {
+        console.close();
+    }
+
+    private static Document heat(String collection, String kind) {
+        return console.admin
+                .run(format("{keyHeatMap: 'd.%s', seconds: 120}", collection))
+                .get(kind, Document.class);
+    }
+
+    @Test
+    void heatMapCountsClientOperationsWhileSamplingIsOn() {
+        var collection = console.shard("heat", "k.a");
+        try (MongoClient shard = MongoClients.create(console.cluster.shardConnectionString(0))) {
+            new Admin(shard).run("{setParameter: 1, keySampling: false}");
+            collection.insertMany(documents(50, i -> new Document("a", i)));
+            assertThat(console.admin.run("{keyHeatMap: 'd.heat'}").getList("unsampledMembers", String.class))
+                    .hasSize(1);
+            new Admin(shard).run("{setParameter: 1, keySampling: true}");
+        }
+        console.admin.run(
+                "{moveRange: 'd.heat', min: {'k.a': 20}, max: {'k.a': 100}, toShard: 'shard1', waitForDelete: true}");
+        List<Document> inserted = documents(20, i -> new Document("a", 100 + i));
+        collection.insertMany(inserted);
+        collection.updateMany(Document.parse("{'k.a': {$gte: 110}}"), Document.parse("{$inc: {n: 1}}"));
+        collection.deleteMany(Document.parse("{'k.a': {$lt: 10}}"));
+        var read = console.shard("read", "k.a");
+        read.insertMany(inserted);
+        assertThat(read.find().into(new ArrayList<>())).hasSize(20);
+        assertThat(read.find(Document.parse("{'k.a': {$gte: 115}}"))
+                        .projection(new Document("n", 1))
+                        .into(new ArrayList<>()))
+                .hasSize(5);
+        assertThat(read.find(new Document("_id", inserted.getFirst().get("_id")))
+                        .first())
+                .isNotNull();
+
+        // Every window that holds these operations is then wholly inside the reported period.
+        long settled = System.currentTimeMillis() + 2_500;
+        await(() -> console.admin
+                                .run("{keyHeatMap: 'd.heat'}")
+                                .getDate("end")
+                                .toInstant()
+                                .toEpochMilli()
+                        > settled
+                && heat("heat", "writes").getLong("documents") >= 40
+                && heat("read", "reads").getLong("documents") >= 26);
+        assertThat(heat("read", "reads")).containsEntry("documents", 26L);
+        Document writes = heat("heat", "writes");
+        assertThat(writes).containsEntry("documents", 40L);
+        assertThat(list(writes, "hottest"))
+                .map(chunk -> format(
+                        "%s %s %s %.2f", chunk.get("from"), chunk.get("to"), chunk.get("shard"), chunk.get("share")))
+                .containsExactly("100 MaxKey shard1 0.75", "MinKey 20 shard0 0.25");
+    }
+
+    @Test
+    void chunkMapGroupsChunksAndMeasuresThem() {
+        console.admin.run("{shardCollection: 'd.many', key: {k: 'hashed'}, numInitialChunks: 400}");
+        console.client.getDatabase("d").getCollection("many").insertMany(documents(1_000, i -> i));
+        Document map = console.admin.run("{chunkMap: 'd.many'}");
+        List<Document> ranges = list(map, "ranges");
+        assertThat(ranges).hasSize(200).allMatch(range -> range.getInteger("chunks") == 2);
+        assertThat(ranges.get(7).get("min"))
+                .isEqualTo(console.admin.chunks("d.many").get(14).get("min"));
+        for (String field : List.of("ranges", "shards")) {
+            assertThat(list(map, field).stream()
+                            .mapToLong(part -> part.getLong("bytes"))
+                            .sum())
+                    .isEqualTo(36_000);
+        }
+        assertThat(list(console.admin.run("{chunkMap: 'd.many', sizes: false}"), "ranges"))
+                .noneMatch(range -> range.containsKey("bytes"));
+    }
+
+    @Test
+    void labelsEscapeOnlyInvisibleCharacters() {
+        console.shard("labels", "k");
+        String key = "\"हिन्दी コーヒー 😀 \\u202e \\\\u0301\"";
+        console.admin.run("{split: 'd.labels', middle: {k: " + key + "}}");
+        assertThat(list(console.admin.run("{chunkMap: 'd.labels'}"), "ranges").getLast())
+                .containsEntry("from", key);
+    }
+
+    @Test
+    void broadcastsAreMergedAcrossRoutersUntilTheKeyChanges() {
+        var collection = console.shard("wide", "k");
+        collection.insertMany(documents(200, i -> i));
+        try (MongoClient other = MongoClients.create(console.cluster.connectionString(1))) {
+            other.getDatabase("d")
+                    .getCollection("wide")
+                    .find(new Document("n", 1))
+                    .first();
+        }
+        collection.find(new Document("n", 2)).first();
+        collection.find(new Document("k", 2)).first();
+        collection.deleteMany(Document.parse("{n: {$in: [1, 2, 3]}}"));
+        Supplier<List<Document>> shapes = () -> list(console.admin.run("{broadcastQueries: 1}"), "shapes").stream()
+                .filter(shape -> shape.get("ns").equals("d.wide"))
+                .toList();
+        await(() -> console.overview("routers").size() == 2);
+        assertThat(shapes.get())
+                .allMatch(shape -> shape.getLong("totalMicros") > 0
+                        && shape.getString("cause").contains("no condition on 'k'"))
+                .map(shape -> shape.get("count") + " " + shape.get("command") + " " + shape.get("filter"))
+                .containsExactlyInAnyOrder("2 find {n: ?}", "1 delete {n: {$in: [?]}}");
+        console.admin.run("{reshardCollection: 'd.wide', key: {n: 'hashed'}}");
+        assertThat(shapes.get()).isEmpty();
+    }
+
+    @Test
+    void reportRanksAMonotonicKeyBelowOthers() {
+        console.shard("report", "k").insertMany(documents(500, i -> i));
+        List<Document> candidates = list(console.admin.run("{shardKeyReport: 'd.report'}"), "candidates");
+        assertThat(candidates.getFirst()).containsEntry("current", false);
+        assertThat(candidates)
+                .filteredOn(candidate -> candidate.getBoolean("current"))
+                .singleElement()
+                .matches(current -> current.getDouble("hottestInsertShare") > 0.9);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{chunkMap: 1}|14",
+                "{chunkMap: 'd.none'}|118",
+                "{keyHeatMap: 'none.none'}|118",
+                "{keyHeatMap: 'd.c', seconds: 9}|2",
+                "{keyHeatMap: 'd.c', seconds: 3601}|2",
+                "{clusterOverview: 1, x: 1}|40415",
+                "{shardKeyReport: 'd.none'}|26",
+                "{shardKeyReport: 'd'}|73"
+            })
+    void badArgumentsAreRejected(String command, int code) {
+        assertThat(console.admin.refusal(command)).isEqualTo(code);
+    }
+
+    @Test
+    void metricsEqualServerStatus() {
+        console.shard("counted", "k").insertMany(documents(7, i -> i));
+        Document status = console.admin
+                .run("{getDiagnosticData: 1}")
+                .getEmbedded(List.of("data", "serverStatus"), Document.class);
+        assertThat(status).containsKeys("asserts", "globalLock", "connections");
+        String metrics = console.http.get("metrics").body();
+        Function<String, Long> value = pattern -> metrics.lines()
+                .filter(line -> line.contains(status.getString("host") + '"') && line.matches(pattern + ".*"))
+                .map(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .findFirst()
+                .orElseThrow();
+        assertThat(value.apply("ostraka_operations_total.*insert"))
+                .isGreaterThanOrEqualTo(7)
+                .isEqualTo(status.getEmbedded(List.of("opcounters", "insert"), Long.class));
+        assertThat(value.apply("ostraka_request_duration_seconds_bucket.*writes.*Inf"))
+                .isEqualTo(status.getEmbedded(List.of("opLatencies", "writes", "ops"), Long.class));
+        assertThat(metrics.lines()).allMatch(line -> line.startsWith("#") || line.startsWith("ostraka_"));
+    }
+
+    @Test
+    void everyDeclaredMetricAndEveryMetricInAnAlertExists() throws IOException {
+        Stream<String> declared = Files.readAllLines(
+                        Path.of("../../layers/console/src/main/resources/io/ostraka/console/metrics.tsv"))
+                .stream()
+                .skip(1)
+                .map(line -> "ostraka_" + line.split("\t", -1)[0]);
+        Stream<String> alerted = Pattern.compile("ostraka_\\w+")
+                .matcher(Files.readString(Path.of("../../packaging/prometheus/alerts.yml")))
+                .results()
+                .map(match -> match.group());
+        assertThat(console.http
+                        .get("metrics")
+                        .body()
+                        .lines()
+                        .map(line -> line.split("[ {]", -1)[0])
+                        .distinct())
+                .containsAll(Stream.concat(declared, alerted).toList())
+                .contains("ostraka_jvm_memory_used_bytes");
+    }
+}

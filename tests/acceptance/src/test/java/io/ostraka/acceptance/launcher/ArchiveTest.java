@@ -1,0 +1,142 @@
+package io.ostraka.acceptance.launcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoCollection;
+import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.TestSize;
+import io.ostraka.core.file.Directories;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+import org.bson.Document;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs the release archives from a path with a space, in an empty environment. */
+@Timeout(900)
+class ArchiveTest {
+    @TempDir
+    static Path directory;
+
+    private static Path dist;
+
+    /** Builds in a copy, because the running tests use this checkout's jars. */
+    @BeforeAll
+    static void build() throws Exception {
+        dist = Path.of(
+                System.getProperty("ostraka.dist", directory.resolve("dist").toString()));
+        if (kinds().size() == 1) {
+            run(List.of(
+                    "env",
+                    "JAVA_HOME=" + System.getProperty("java.home"),
+                    "bash",
+                    "../../packaging/package.sh",
+                    dist.toString()));
+        } else if (System.getProperty("ostraka.dist") == null) {
+            run(List.of(
+                    "sh",
+                    "-ec",
+                    "cd ../..; git ls-files -coz --exclude-standard | tar -c --null -T - | tar -x -C \"$0\"",
+                    directory.toString()));
+            run(List.of(directory.resolve("ostraka").toString(), "package"));
+        }
+    }
+
+    /** The default suite packages only the portable archive, from the jars of its own build. */
+    static List<String> kinds() {
+        return List.of("portable", "linux")
+                .subList(0, System.getProperty("ostraka.dist") == null ? TestSize.of(1, 2) : 2);
+    }
+
+    @ParameterizedTest
+    @MethodSource("kinds")
+    void runsAClusterAndTheTools(String kind) throws Exception {
+        Path parent = Files.createDirectory(directory.resolve("unpacked " + kind));
+        run(List.of(
+                "tar",
+                "-xzf",
+                Directories.list(dist, ".*-" + kind + ".*gz").getFirst().toString(),
+                "-C",
+                parent.toString()));
+        assertThat(Directories.list(parent, ".*")).hasSize(1);
+        Path home = Directories.list(parent, ".*").getFirst();
+        assertSbomListsEveryJar(home);
+        assertThat(home.resolve("licenses/MIT.txt")).content().contains("Permission is hereby granted");
+        assertThat(run(command(home, "mongod", "--version"))).contains("db version");
+        assertThat(run(command(home, "mongos", "--version"))).contains("mongos version");
+        assertThat(run(command(home, "ostraka", "lab", "--recipe", "logs"))).contains("hashed");
+
+        try (ChildProcess server = ChildProcess.startCommand(
+                command(home, "ostraka", "cluster", "--port=0", "--shards=1", "--members=3", "--auth"),
+                line -> line.contains("mongodb://"))) {
+            String uri = server.readyLine().split("\"", 3)[1];
+            try (MongoClient client = MongoClients.create(uri + "?compressors=zstd")) {
+                MongoCollection<Document> notes = client.getDatabase("test").getCollection("notes");
+                notes.createIndex(new Document("body", "text"));
+                notes.insertOne(new Document("body", "running"));
+                assertThat(notes.find(Document.parse("{$text: {$search: 'runs'}}")))
+                        .hasSize(1);
+            }
+            run(command(
+                    home,
+                    "ostraka",
+                    "backup",
+                    "--uri",
+                    uri,
+                    "--to",
+                    parent.resolve("backup").toString()));
+            assertThat(server.stop()).isZero();
+        }
+    }
+
+    private static void assertSbomListsEveryJar(Path home) throws Exception {
+        String sbom = Document.parse(Files.readString(home.resolve("sbom.cdx.json"), StandardCharsets.UTF_8))
+                .toJson();
+        List<Path> jars = Directories.list(home.resolve("lib"), ".*-.*jar");
+        assertThat(jars).isNotEmpty();
+        for (Path jar : jars) {
+            assertThat(sbom)
+                    .withFailMessage("The SBOM lacks %s", jar)
+                    .contains(HexFormat.of()
+                            .formatHex(MessageDigest.getInstance("SHA-256").digest(Files.readAllBytes(jar))));
+        }
+    }
+
+    private static List<String> command(Path home, String program, String... arguments) {
+        String java = home.toString().endsWith("portable") ? System.getProperty("java.home") : "/nonexistent";
+        return Stream.concat(
+                        Stream.of(
+                                "env",
+                                "-i",
+                                "OSTRAKA_JAVA_HOME=" + java,
+                                home.resolve("bin").resolve(program).toString()),
+                        Stream.of(arguments))
+                .toList();
+    }
+
+    private static String run(List<String> command) throws Exception {
+        Path log = directory.resolve("output.log");
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        try {
+            assertThat(process.waitFor())
+                    .as("%s", Files.readString(log, StandardCharsets.UTF_8))
+                    .isZero();
+            return Files.readString(log, StandardCharsets.UTF_8);
+        } finally {
+            process.destroy();
+        }
+    }
+}

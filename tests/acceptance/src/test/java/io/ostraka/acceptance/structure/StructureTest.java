@@ -1,0 +1,144 @@
+package io.ostraka.acceptance.structure;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.lang.ArchRule;
+import io.ostraka.acceptance.support.Modules;
+import io.ostraka.command.dispatch.CommandRequirements;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+
+/** Rules about classes; Maven holds the arrows between modules. */
+class StructureTest {
+    /** Packages whose subpackages must be free of cycles. */
+    private static final String[] MODULES = {
+        "core",
+        "query",
+        "wire",
+        "command",
+        "node.command",
+        "replication",
+        "security",
+        "node",
+        "sharding",
+        "sharding.config",
+        "router",
+        "server",
+        "backup",
+        "lab"
+    };
+
+    private static final String CHECKED =
+            "core query wire command security storage replication node sharding router lab-core console server lab backup junit";
+
+    @TestFactory
+    Stream<DynamicTest> rules() {
+        JavaClasses classes = new ClassFileImporter()
+                .importPaths(Stream.of(CHECKED.split(" "))
+                        .map(module -> Path.of(Modules.directory(module), "target", "classes"))
+                        .toList());
+        Stream<DynamicTest> reach = Stream.of(
+                        only("org.rocksdb..", "io.ostraka.storage.."),
+                        only("org.apache.ratis..", "io.ostraka.replication.raft.."),
+                        only(
+                                "com.ibm.icu..",
+                                "io.ostraka.query.collation..",
+                                "io.ostraka.query.regex..",
+                                "io.ostraka.security.user.."),
+                        only("ch.obermuhlner.math.big..", "io.ostraka.query.expression.."),
+                        only("org.apache.lucene..", "io.ostraka.query.text.."),
+                        only("org.tartarus.snowball..", "io.ostraka.query.text.."),
+                        only("com.google.common..", "io.ostraka.query.geo.."),
+                        only(
+                                "java.net..",
+                                "io.ostraka.console..",
+                                "io.ostraka.security..",
+                                "io.ostraka.server.embedded..",
+                                "io.ostraka.core.operation..",
+                                "io.ostraka.wire..",
+                                "io.ostraka.server.process..",
+                                "io.ostraka.replication.raft.." // Ratis asks for an address; it opens none
+                                ),
+                        only("io.micrometer..", "io.ostraka.console.."),
+                        only("io.prometheus..", "io.ostraka.console.."),
+                        only("io.ostraka.console..", "io.ostraka.console..", "io.ostraka.server.cli.."),
+                        only("org.bouncycastle..", "io.ostraka.wire.tls.."),
+                        only("org.xerial.snappy..", "io.ostraka.wire.."),
+                        only("com.github.luben..", "io.ostraka.wire.."),
+                        only("ch.qos.logback..", "io.ostraka.server.log.."),
+                        only("picocli..", "io.ostraka.backup.cli..", "io.ostraka.server.cli..", "io.ostraka.lab.cli.."),
+                        only("com.mongodb..", "io.ostraka.backup..", "io.ostraka.junit..", "io.ostraka.lab.."),
+                        only("io.ostraka.lab.recipe..", "io.ostraka.lab.recipe..", "io.ostraka.lab.cli.."),
+                        only("org.snakeyaml..", "io.ostraka.server.options.."),
+                        only("io.ostraka.server.cli..", "io.ostraka.server.cli.."))
+                .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(classes)));
+        Stream<DynamicTest> cycles = Stream.of(MODULES)
+                .map(module -> slices().matching("io.ostraka." + module + ".(*)..")
+                        .should()
+                        .beFreeOfCycles())
+                .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(classes)));
+        ArchRule writers = noClasses()
+                .that()
+                .resideOutsideOfPackages(
+                        "io.ostraka.storage..",
+                        "io.ostraka.node.apply..",
+                        "io.ostraka.node.legacy..",
+                        "io.ostraka.node.local..")
+                .should()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName("io.ostraka.storage.Batch")
+                .as("only the state machine writes the store");
+        return Stream.of(
+                        reach,
+                        cycles,
+                        Stream.of(writers, memberIsNotAServiceLocator(), requirementsAreDeclaredOnce())
+                                .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(classes))))
+                .flatMap(rules -> rules);
+    }
+
+    private static ArchRule only(String library, String... packages) {
+        return noClasses()
+                .that()
+                .resideOutsideOfPackages(packages)
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(library)
+                .as("only " + String.join(", ", packages) + " reach " + library);
+    }
+
+    private static ArchRule memberIsNotAServiceLocator() {
+        String assemblers = "NodeCommands|LocalCommands|MemberSections|ShardServer";
+
+        return noClasses()
+                .that()
+                .resideInAnyPackage("io.ostraka.node..", "io.ostraka.sharding..")
+                .and()
+                .resideOutsideOfPackages("..node.member")
+                .and()
+                .haveNameNotMatching(".*\\.(" + assemblers + ")(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName("io.ostraka.node.member.Member")
+                .as("classes receive what they use, not Member");
+    }
+
+    private static ArchRule requirementsAreDeclaredOnce() {
+        return noClasses()
+                .that()
+                .resideOutsideOfPackages("io.ostraka.command.spec", "io.ostraka.command.dispatch")
+                .should()
+                .accessTargetWhere(DescribedPredicate.describe(
+                        "creates requirements",
+                        access -> access.getTargetOwner().isEquivalentTo(CommandRequirements.class)
+                                && !Set.of("action", "scope", "adminOnly", "internal", "kind")
+                                        .contains(access.getName())))
+                .as("client commands declare their privileges in command.spec");
+    }
+}

@@ -1,0 +1,26 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>0.1.0-SNAPSHOT</version><relativePath>../..</relativePath></parent>
+  <artifactId>ostraka-ecosystem</artifactId>
+  <description>Tests that run third-party frameworks against a router</description>
+
+  <properties>
+    <debezium.version>3.6.1.Final</debezium.version>
+    <spring-data.version>5.2.0</spring-data.version>
+    <!-- Never shipped. The frameworks' transitive dependencies do not converge. -->
+    <enforcer.skip>true</enforcer.skip>
+    <forbiddenapis.skip>true</forbiddenapis.skip>
+    <license.skipAddThirdParty>true</license.skipAddThirdParty>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-server</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.mongodb</groupId><artifactId>mongodb-driver-sync</artifactId><version>${driver.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.debezium</groupId><artifactId>debezium-embedded</artifactId><version>${debezium.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.debezium</groupId><artifactId>debezium-connector-mongodb</artifactId><version>${debezium.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.springframework.data</groupId><artifactId>spring-data-mongodb</artifactId><version>${spring-data.version}</version><scope>test</scope></dependency>
+  </dependencies>
+</project>
