@@ -3,6 +3,7 @@ package io.ostraka.storage;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.time.Clock;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -166,7 +167,7 @@ final class SnapshotRows implements Rows {
 
     @Override
     public byte[] value() {
-        return view.values().read(this::copyValue);
+        return Objects.requireNonNull(view.values().read(this::copyValue));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.ostraka.node.apply;
 
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.change.Proposal;
@@ -29,8 +28,12 @@ public final class WriteStatistics {
                 case Change.DocumentRow row -> keySampler.written(catalog, collection, row.shared(), row.key());
                 case Change.Row row when secondary -> rowCounters.count(row.header());
                 case Change.Row row
-                when row.header().find("o2") instanceof RawCursor key ->
-                    keySampler.written(catalog, collection, row.header(), key.document());
+                when row.header().find("o2") != null ->
+                    keySampler.written(
+                            catalog,
+                            collection,
+                            row.header(),
+                            row.header().find("o2").document());
                 case Change.Count count
                 when count.all().bytes() < 0 ->
                     deletedBytes.merge(count.collection(), -count.all().bytes(), Long::sum);

@@ -50,7 +50,7 @@ public record StreamPrefix(UnaryOperator<BsonDocument> database, String collecti
 
     /** Reads small batches, and resumes after each, so that streams start inside transactions too. */
     private List<BsonDocument> events(BsonTimestamp start) {
-        database.apply(BsonDocument.parse("{insert: '" + collection + "', documents: [{_id: 'end'}]}"));
+        var _ = database.apply(BsonDocument.parse("{insert: '" + collection + "', documents: [{_id: 'end'}]}"));
         List<BsonDocument> events = new ArrayList<>();
         BsonDocument position = new BsonDocument("startAtOperationTime", new BsonTimestamp(start.getValue() + 1));
         while (true) {
@@ -67,7 +67,7 @@ public record StreamPrefix(UnaryOperator<BsonDocument> database, String collecti
                         .getDocument("cursor")
                         .getArray("nextBatch");
             }
-            database.apply(new BsonDocument("killCursors", new BsonString(collection))
+            var _ = database.apply(new BsonDocument("killCursors", new BsonString(collection))
                     .append("cursors", new BsonArray(List.of(cursor.get("id")))));
             for (BsonValue event : batch) {
                 if (event.asDocument().getDocument("documentKey").get("_id").equals(new BsonString("end"))) {

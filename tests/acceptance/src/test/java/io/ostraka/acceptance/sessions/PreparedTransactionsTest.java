@@ -354,7 +354,7 @@ class PreparedTransactionsTest {
                     () -> things.find(reader).sort(eq("_id", 1)).into(new ArrayList<>()));
             fails(50, () -> find(1, "atClusterTime", moment, 100));
             commit(in, time);
-            fails(50, () -> find(1, "atClusterTime", moment, 100));
+            fails(50, () -> find(2, "atClusterTime", moment, 100));
             commit(out, after(moment));
 
             List<Document> all = seen.get(30, TimeUnit.SECONDS);
