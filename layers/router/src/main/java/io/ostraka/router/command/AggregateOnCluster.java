@@ -8,6 +8,8 @@ import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.read.AggregateRequest;
 import io.ostraka.command.spec.CrudSpecs;
+import io.ostraka.command.transaction.RouterTimestamp;
+import io.ostraka.command.transaction.SnapshotTime;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -30,6 +32,7 @@ import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.MergeOrder;
 import io.ostraka.router.gather.MergedCursor;
 import io.ostraka.router.gather.OpenOnShards;
+import io.ostraka.router.gather.ReadForWrite;
 import io.ostraka.router.gather.StreamCursor;
 import io.ostraka.router.gather.TargetCounters;
 import io.ostraka.router.routing.Routing;
@@ -107,11 +110,12 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
                 Pipeline.optimized(request.pipeline(), variables).writer().orElseThrow();
         AggregateRequest reading = request.withoutLast();
         Pipeline pipeline = Pipeline.optimized(reading.pipeline(), variables);
+        Operation read = ReadForWrite.of(operation);
         try (DocumentStream documents = pipeline.hasOwnDocuments()
-                ? ofOutside(reading, pipeline, new StreamCursor.Current(operation), operation)
+                ? ofOutside(reading, pipeline, new StreamCursor.Current(read), operation)
                 : ShownView.reading(
-                        () -> documents(reading, pipeline, Sent.own(reading, variables, operation), operation),
-                        view -> documents(reading, view, operation))) {
+                        () -> documents(reading, pipeline, Sent.own(reading, variables, read), read),
+                        view -> documents(reading, view, read))) {
             output.write(writer, request.database(), request.bypassValidation(), documents, operation);
         }
     }
@@ -318,6 +322,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
         if (!unknown) {
             return routing.collation(sent.collation());
         }
+        services.gather().times().checkReadConcern(operation); // The shard trusts the snapshot time.
         RawDocument named = new RawBuilder()
                 .put("listCollections", 1)
                 .openDocument("filter")
@@ -332,7 +337,9 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
                 database,
                 Set.of(routing.primary()),
                 _ -> new RawBuilder()
-                        .elements(named)
+                        .elements(SnapshotTime.of(operation)
+                                .map(time -> RouterTimestamp.SNAPSHOT.addTo(named, time))
+                                .orElse(named))
                         .put("databaseVersion", routing.database().orElseThrow().version())
                         .build(),
                 false,

@@ -124,7 +124,8 @@ public final class ReadTimes {
     public Optional<BsonTimestamp> causalSnapshot(Operation operation) {
         if (operation.isInTransaction()
                 || !(operation.options().readConcern().orElse(RawDocument.EMPTY).get("afterClusterTime")
-                        instanceof BsonTimestamp after)) {
+                        instanceof BsonTimestamp after)
+                || after.equals(RouterTimestamp.AFTER_PREPARED)) {
             return Optional.empty();
         }
         checkReadConcern(operation);

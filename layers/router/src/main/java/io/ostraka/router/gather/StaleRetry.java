@@ -50,7 +50,10 @@ public final class StaleRetry {
             try {
                 return attempt.apply(routing);
             } catch (CommandException stale) {
-                if (snapshot.isPresent() && stale.code() == ErrorCode.MIGRATION_CONFLICT) {
+                // The current owner may be a new shard, whose history starts after the snapshot.
+                if (snapshot.isPresent()
+                        && (stale.code() == ErrorCode.MIGRATION_CONFLICT
+                                || stale.code() == ErrorCode.SNAPSHOT_TOO_OLD)) {
                     return runAt(namespace, snapshot.get(), operation, attempt);
                 }
                 if (!isStale(stale) || tried == ATTEMPTS) {

@@ -12,6 +12,7 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.MergeOrder;
+import io.ostraka.router.gather.ReadForWrite;
 import io.ostraka.router.gather.ReadTimes;
 import io.ostraka.router.gather.ScatterGather;
 import io.ostraka.router.gather.ShardAnswer;
@@ -101,9 +102,10 @@ public final class Picker {
         boolean retryable = operation.options().txnNumber().isPresent() && !operation.isInTransaction();
         Optional<BsonTimestamp> attempt =
                 retryable ? Optional.of(services.gather().times().next()) : Optional.empty();
-        // Unlike a plain read, a snapshot waits for a prepared write that would come first in the order.
-        boolean snapshot = !operation.isInTransaction() && (order.isPresent() || finds.size() == 1);
-        List<ShardRequest> requests = new ArrayList<>(snapshot ? atOneTime(finds, operation) : finds);
+        List<ShardRequest> requests = new ArrayList<>(finds);
+        if (!operation.isInTransaction()) {
+            requests.replaceAll(ReadForWrite::of);
+        }
         if (attempt.isPresent()) {
             RawDocument hasRun = RouterTimestamp.ATTEMPT.addTo(hasRun(place, operation), attempt.get());
             Stream.concat(targets.stream(), upsertShard.flatMap(Picker::ifValid).stream())
@@ -119,17 +121,14 @@ public final class Picker {
             }
         }
         Optional<Found> found = first(answers.subList(0, finds.size()), order);
-        if (found.isEmpty() && !snapshot && !operation.isInTransaction()) {
+        if ((found.isEmpty() || order.isPresent()) && finds.size() > 1 && !operation.isInTransaction()) {
             // Only a common snapshot finds a document that a shard key update is moving between shards.
-            found = first(services.gather().ask(database, atOneTime(finds, operation), operation), order);
+            // The replies above have advanced this router's time past every acknowledged write.
+            List<ShardRequest> atOneTime =
+                    ReadTimes.at(services.gather().times().next(), finds);
+            found = first(services.gather().ask(database, atOneTime, operation), order);
         }
         return new Pick(found, attempt);
-    }
-
-    private List<ShardRequest> atOneTime(List<ShardRequest> finds, Operation operation) {
-        ReadTimes times = services.gather().times();
-        var _ = times.afterClient(operation);
-        return ReadTimes.at(times.next(), finds);
     }
 
     private static Optional<Found> first(List<ShardAnswer> answers, Optional<MergeOrder> order) {

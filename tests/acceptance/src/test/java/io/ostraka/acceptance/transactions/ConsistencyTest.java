@@ -12,6 +12,7 @@ import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
 import io.ostraka.acceptance.histories.StreamPrefix;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
@@ -71,6 +72,7 @@ class ConsistencyTest {
                     "delete: 'things', deletes: [{q: {k: 21, order: 7}, limit: 0}]",
                     "findAndModify: 'things', query: {k: {$gt: 20}, order: 7}, remove: true",
                     "findAndModify: 'things', query: {order: 7}, sort: {k: -1}, remove: true",
+                    "aggregate: 'things', pipeline: [{$match: {k: 21, order: 7}}, {$merge: 'things'}], cursor: {}",
                     "insert: 'things', documents: [{_id: 22, k: 22}]",
                     "find: 'things', filter: {k: 22}, readConcern: {level: 'linearizable'}",
                     "find: 'things', filter: {_id: 101}, readConcern: {level: 'snapshot'}")) {
@@ -156,6 +158,44 @@ class ConsistencyTest {
                     things.updateOne(session, eq("_id", id), set("k", random.nextInt(30)));
                     return things.updateOne(session, eq("_id", id), set("k", random.nextInt(30)));
                 });
+            }
+        }
+    }
+
+    @Test
+    void aSortedWriteSeesOtherClientsWritesThroughARouterWhoseTimeIsBehind() {
+        cluster.skew("shard2", Duration.ofMinutes(10));
+        MongoDatabase other =
+                cluster.client("router0").getDatabase(data.database().getName());
+        for (int id = 100; id < 103; id++) {
+            other.getCollection("things").insertOne(document(id, id));
+            BsonDocument reply = run(BsonDocument.parse("{findAndModify: 'things', sort: {k: -1}, remove: true}"));
+            assertThat(reply.getDocument("value").getInt32("_id").getValue()).isEqualTo(id);
+        }
+    }
+
+    @Test
+    void aSnapshotKeepsTheCollationAndPlacementOfDroppedCollections() {
+        MongoDatabase other =
+                cluster.client("router0").getDatabase(data.database().getName());
+        List<String> names = List.of("untracked", "moved");
+        for (String name : names) {
+            run(BsonDocument.parse("{create: '" + name + "', collation: {locale: 'en', strength: 2}}"));
+            run(BsonDocument.parse("{insert: '" + name + "', documents: [{s: 'A'}]}"));
+        }
+        new Admin(cluster.client("router0"))
+                .run("{moveCollection: '" + other.getName() + ".moved', toShard: 'shard1'}");
+        Document concern = new Document("level", "snapshot").append("atClusterTime", now());
+        for (String name : names) {
+            other.getCollection(name).drop();
+            for (String read : List.of(
+                    "find: '@', filter: {s: 'a'}",
+                    "aggregate: '@', pipeline: [{$unionWith: 'things'}, {$limit: 1}, {$match: {s: 'a'}}], cursor: {}")) {
+                BsonDocument command = BsonDocument.parse("{" + read.replace("@", name) + "}")
+                        .append("readConcern", concern.toBsonDocument());
+                assertThat(run(command).getDocument("cursor").getArray("firstBatch"))
+                        .as("%s", command)
+                        .hasSize(1);
             }
         }
     }

@@ -193,16 +193,16 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         return view.get().under(request);
     }
 
-    private Collation collation(AggregateRequest request) {
+    private Collation collation(AggregateRequest request, Operation operation) {
         return request.collection()
-                .map(name -> reading.collation(new Namespace(request.database(), name), request.collation()))
+                .map(name -> reading.collation(new Namespace(request.database(), name), request.collation(), operation))
                 .orElseGet(() -> Collation.of(request.collation()));
     }
 
     private DocumentCursor cursor(AggregateRequest request, Operation operation) {
         DocumentCursor.Puller puller = new DocumentCursor.Puller(operation);
-        RunContext plain =
-                reading.spilling(contexts.create(puller).with(collation(request)), request.allowDiskUse(), operation);
+        RunContext plain = reading.spilling(
+                contexts.create(puller).with(collation(request, operation)), request.allowDiskUse(), operation);
         Pipeline pipeline = Pipeline.optimized(request.pipeline(), Variables.of(request.let(), plain));
         if (request.collection().isEmpty() && !pipeline.hasOwnDocuments()) {
             throw INVALID_NAMESPACE.because(

@@ -38,7 +38,7 @@ public final class CountCommand extends DeclaredCommand<CountRequest> {
     @Override
     public RawDocument run(CountRequest request, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
-        FindQuery query = query(request, reading.collation(namespace, request.collation()));
+        FindQuery query = query(request, reading.collation(namespace, request.collation(), operation));
         if (reading.view(operation, new Namespace(request.database(), request.collection()))
                 .isPresent()) {
             try (DocumentStream counted = aggregate.documents(AggregateRequest.of(request), operation)) {

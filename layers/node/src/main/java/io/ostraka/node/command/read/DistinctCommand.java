@@ -45,7 +45,7 @@ public final class DistinctCommand extends DeclaredCommand<DistinctRequest> {
     @Override
     public RawDocument run(DistinctRequest request, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
-        Collation collation = reading.collation(namespace, request.collation());
+        Collation collation = reading.collation(namespace, request.collation(), operation);
         RunContext context = reading.context(operation).with(collation);
         Selection selection = Selection.of(query(request, collation), context);
         try (DistinctValues values = new DistinctValues(FieldPath.of(request.key()), context)) {

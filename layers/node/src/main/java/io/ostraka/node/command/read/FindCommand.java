@@ -69,7 +69,7 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
         }
         DocumentCursor.Puller puller = new DocumentCursor.Puller(operation);
         RunContext context = reading.spilling(
-                contexts.create(puller).with(reading.collation(namespace, request.collation())),
+                contexts.create(puller).with(reading.collation(namespace, request.collation(), operation)),
                 request.allowDiskUse(),
                 operation);
         Selection selection = Selection.of(FindQueryParser.of(request, context), context);

@@ -144,6 +144,9 @@ public final class SnapshotOpener {
                     : snapshotTime(operation).isPresent()) {
                 SnapshotPlacement.check(
                         operation, namespace, collection, views.catalog().find(namespace));
+                if (collection.isEmpty()) {
+                    checkWasUntracked(operation, namespace);
+                }
             } else {
                 guard.check(operation, namespace, collection);
             }
@@ -153,6 +156,18 @@ public final class SnapshotOpener {
         } catch (RuntimeException e) {
             view.close();
             throw e;
+        }
+    }
+
+    /** A collection that a snapshot lacks may have been on other shards, without the router ever learning of it. */
+    private void checkWasUntracked(Operation operation, Namespace namespace) {
+        if (operation.options().shardVersion().isPresent()
+                && SnapshotTime.of(operation)
+                        .flatMap(time -> guard.ownershipAt(operation, namespace, time))
+                        .isPresent()) {
+            throw ErrorCode.MIGRATION_CONFLICT.because(
+                    "Collection %s was on other shards when the snapshot was taken. Retry with a new snapshot.",
+                    namespace);
         }
     }
 
@@ -197,7 +212,18 @@ public final class SnapshotOpener {
         return resolved;
     }
 
-    /** Returns the command's collation, or the collection's default. */
+    /** Returns the command's collation, or the collection's default in the operation's snapshot. */
+    public Collation collation(Namespace namespace, Optional<RawDocument> asked, Operation operation) {
+        if (asked.isPresent()
+                || (!operation.isInTransaction() && SnapshotTime.of(operation).isEmpty())) {
+            return collation(namespace, asked);
+        }
+        try (View view = view(operation, ReadScope.NOTHING)) {
+            return view.find(namespace).map(CollectionEntry::collation).orElseGet(() -> collation(namespace, asked));
+        }
+    }
+
+    /** Returns the command's collation, or the collection's current default. */
     public Collation collation(Namespace namespace, Optional<RawDocument> asked) {
 
         if (asked.isPresent()) {
@@ -263,7 +289,8 @@ public final class SnapshotOpener {
             return;
         }
         RawDocument concern = operation.options().readConcern().orElse(RawDocument.EMPTY);
-        if (new BsonString("linearizable").equals(concern.get("level"))) {
+        if (new BsonString("linearizable").equals(concern.get("level"))
+                || RouterTimestamp.AFTER_PREPARED.equals(concern.get("afterClusterTime"))) {
             PreparedReads.await(views, PreparedReads.ANY_TIME, scope, operation);
         } else if (concern.get("afterClusterTime") instanceof BsonTimestamp after) {
             PreparedReads.await(views, after.getValue(), scope, operation);

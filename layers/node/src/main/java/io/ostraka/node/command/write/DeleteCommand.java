@@ -84,7 +84,7 @@ public final class DeleteCommand extends DeclaredCommand<DeleteRequest> {
                                         query(
                                                 statement,
                                                 variables,
-                                                reading.collation(namespace, statement.collation())),
+                                                reading.collation(namespace, statement.collation(), operation)),
                                         operation));
                     }
 
@@ -104,7 +104,7 @@ public final class DeleteCommand extends DeclaredCommand<DeleteRequest> {
             Operation operation) {
         return changing.delete(
                 namespace,
-                query(statement, variables, reading.collation(namespace, statement.collation())),
+                query(statement, variables, reading.collation(namespace, statement.collation(), operation)),
                 statement.multi(),
                 statement.within(),
                 recorded,

@@ -65,7 +65,7 @@ public final class FindAndModifyCommand extends DeclaredCommand<FindAndModifyReq
     public RawDocument run(FindAndModifyRequest request, Operation operation) {
         Variables variables = Variables.of(request.let(), contexts.create(new DocumentCursor.Puller(operation)));
         Namespace namespace = new Namespace(request.database(), request.collection());
-        FindQuery query = query(request, variables, reading.collation(namespace, request.collation()));
+        FindQuery query = query(request, variables, reading.collation(namespace, request.collation(), operation));
         UnaryOperator<RawDocument> projection = projection(request, query, variables, operation);
         guard.arrive(operation, namespace);
         return sessions.held(operation, session -> {

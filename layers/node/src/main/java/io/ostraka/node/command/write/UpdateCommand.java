@@ -108,7 +108,7 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
                 && statement.within().isEmpty();
         return plain
                 ? Optional.of(changing.update(
-                        query(statement, variables, reading.collation(namespace, statement.collation())),
+                        query(statement, variables, reading.collation(namespace, statement.collation(), operation)),
                         statement.update(),
                         statement.arrayFilters(),
                         variables,
@@ -129,7 +129,7 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
         Variables variables = variables(statement, shared);
         return changing.update(
                 namespace,
-                query(statement, variables, reading.collation(namespace, statement.collation())),
+                query(statement, variables, reading.collation(namespace, statement.collation(), operation)),
                 statement.update(),
                 statement.arrayFilters(),
                 variables,
