@@ -142,6 +142,11 @@ public final class StoreFiles {
         return freeBytes() - Math.min(writtenSinceFlush.get(), engine.limits().writeBufferBytes());
     }
 
+    /** Returns how many bytes of undo records a batch may add, so that replication and the next flush still fit. */
+    public long undoRoomBytes() {
+        return freeAfterFlush() / 2 - MIN_FREE_BYTES;
+    }
+
     /** Returns the disk space that a flush and the running manual compactions need. */
     long neededBytes() {
         return compactingBytes.get() + flushBytes() + marginBytes();

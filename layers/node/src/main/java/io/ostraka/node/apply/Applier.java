@@ -19,6 +19,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -43,14 +44,14 @@ final class Applier {
     private long lastTime;
     private long oplogBytes;
 
-    Applier(Batch batch, ReadView snapshot, StoreState stored, AppliedState before) {
+    Applier(Batch batch, ReadView snapshot, StoreState stored, AppliedState before, LongSupplier undoRoom) {
         this.batch = batch;
         this.stored = stored;
         this.before = before;
         data = new VersionedBatch(
                 batch,
                 snapshot,
-                new UndoWriter(batch, stored.history(), before.time()),
+                new UndoWriter(batch, stored.history(), undoRoom, before.time()),
                 before.catalog(),
                 stored.counters());
         prepared = new PreparedTracker(before.prepared());

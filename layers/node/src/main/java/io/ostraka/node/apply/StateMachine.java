@@ -152,7 +152,7 @@ public final class StateMachine implements ReplicatedState {
                 ReadView snapshot = engine.read()) {
             List<LogEntry> effective = failed.filter(entries);
             log.begin(effective);
-            Applier applier = new Applier(batch, snapshot, stored, state());
+            Applier applier = new Applier(batch, snapshot, stored, state(), engine.files()::undoRoomBytes);
             AppliedState after = applier.apply(effective, failed);
             // A message that depends on this batch must carry its time, or a restore could keep an effect without its
             // cause.

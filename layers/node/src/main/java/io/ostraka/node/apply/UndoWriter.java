@@ -8,6 +8,7 @@ import io.ostraka.storage.StoredKey;
 import io.ostraka.storage.undo.UndoRecords;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,9 @@ final class UndoWriter {
     private static final long MAX_BYTES =
             Math.max(32 << 20, Runtime.getRuntime().maxMemory() / 8);
 
+    /** This much is written without measuring the free disk space. */
+    private static final long MIN_BYTES = 4 << 10;
+
     private record Version(Family family, StoredKey key, long time) {}
 
     @SuppressWarnings("ArrayRecordComponent")
@@ -26,15 +30,18 @@ final class UndoWriter {
 
     private final Batch batch;
     private final History history;
+    private final LongSupplier diskRoom;
     private final long bucket;
     private final Map<Version, Values> pending = new LinkedHashMap<>();
+    private long limit = MIN_BYTES;
     private long pendingBytes;
     private long writtenBytes;
     private boolean overflowed;
 
-    UndoWriter(Batch batch, History history, long previousTime) {
+    UndoWriter(Batch batch, History history, LongSupplier diskRoom, long previousTime) {
         this.batch = batch;
         this.history = history;
+        this.diskRoom = diskRoom;
         bucket = history.bucketAfter(previousTime, batch);
     }
 
@@ -48,10 +55,17 @@ final class UndoWriter {
         byte[] value = earlier == null ? before.value() : earlier.before();
         pending.put(version, new Values(value, after));
         pendingBytes += earlier == null && value != null ? value.length : 0;
-        if (pendingBytes + writtenBytes > MAX_BYTES) {
+        if (!fits(pendingBytes + writtenBytes)) {
             overflowed = true;
             pending.clear();
         }
+    }
+
+    private boolean fits(long bytes) {
+        if (bytes > limit) {
+            limit = Math.min(MAX_BYTES, diskRoom.getAsLong());
+        }
+        return bytes <= limit;
     }
 
     /** Encodes the writes so far. No later write may have the key and time of one of them. */

@@ -17,6 +17,9 @@ public final class DiskReserve {
     /** Free space is also sampled after this many bytes, so that a fast writer cannot outrun the interval. */
     private static final long SAMPLE_INTERVAL_BYTES = 4 << 20;
 
+    /** A write goes to the log, its collection and the oplog. A prepared one is logged and stored once more. */
+    private static final int COPIES = 5;
+
     private final LongSupplier freeBytes;
     private final LongSupplier workingBytes;
     private final Clock clock;
@@ -74,10 +77,16 @@ public final class DiskReserve {
         fullMembers = List.copyOf(hosts);
     }
 
-    /** Admits a write of about this size, or throws OutOfDiskSpace. */
+    /** Admits a write of about this size, or throws OutOfDiskSpace. It may take half of the reserve. */
     public void admit(long bytes) {
         admittedBytes.addAndGet(bytes);
         check();
+        long needed = COPIES * bytes + bytes() / 2;
+        if (sample.freeBytes() < needed) {
+            throw ErrorCode.OUT_OF_DISK_SPACE.because(
+                    "The write needs %d bytes of free disk space, but only %d are available. Free some space, or write less at once.",
+                    needed, sample.freeBytes());
+        }
     }
 
     /** Throws OutOfDiskSpace if no write would be admitted. */

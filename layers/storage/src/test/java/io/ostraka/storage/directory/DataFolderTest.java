@@ -120,4 +120,13 @@ class DataFolderTest {
         nanos.addAndGet(1_000_000_000);
         reserve.check();
     }
+
+    @Test
+    void rejectsAWriteWhoseCopiesWouldFillTheDisk() {
+        DiskReserve reserve = new DiskReserve(() -> 400 << 20, 256 << 20, Clock.SYSTEM);
+        reserve.admit(48 << 20);
+        assertThatThrownBy(() -> reserve.admit(256 << 20))
+                .isInstanceOfSatisfying(
+                        CommandException.class, e -> assertThat(e.code()).isEqualTo(OUT_OF_DISK_SPACE));
+    }
 }
