@@ -39,8 +39,8 @@ public interface ReplicatedState {
     /** Writes all of it, with its position, to a folder that does not exist yet. */
     void save(Path folder);
 
-    /** Whether the disk has room for more entries. Runs concurrently with the other methods, and does not block. */
-    default boolean hasRoom() {
+    /** Whether the disk has room for an ordinary batch and {@code extraBytes}. Runs concurrently with the other methods, and does not block. */
+    default boolean hasRoom(long extraBytes) {
         return true;
     }
 

@@ -160,9 +160,9 @@ public final class StoreFiles {
         return MARGIN_BYTES + Math.min(4 * compactingBytes.get(), MIN_FREE_BYTES + MARGIN_BYTES);
     }
 
-    /** Whether the disk can take another batch and a flush, besides the output of compactions. Takes no lock. */
-    public boolean hasRoom() {
-        long spare = freeAfterFlush() - MIN_FREE_BYTES;
+    /** Whether the disk can take another batch, {@code extraBytes} and a flush, besides the output of compactions. Takes no lock. */
+    public boolean hasRoom(long extraBytes) {
+        long spare = freeAfterFlush() - MIN_FREE_BYTES - extraBytes;
         boolean room = spare >= 0;
         if (hadRoom.getAndSet(room) && !room) {
             LogEvent.log(

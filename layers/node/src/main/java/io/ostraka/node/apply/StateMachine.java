@@ -274,8 +274,8 @@ public final class StateMachine implements ReplicatedState {
     }
 
     @Override
-    public boolean hasRoom() {
-        return engine.files().hasRoom();
+    public boolean hasRoom(long extraBytes) {
+        return engine.files().hasRoom(extraBytes);
     }
 
     @Override

@@ -23,6 +23,9 @@ record RaftEntry(long term, long origin, long number, int part, int parts, byte[
     private static final byte VERSION = 1;
     static final int HEADER = 1 + 8 + 8 + 8 + 4 + 4;
 
+    /** Every member keeps room for a batch of this size. */
+    private static final int ORDINARY_PARTS = 8;
+
     /** Which batch it is part of. */
     record Batch(long origin, long number) {}
 
@@ -57,6 +60,13 @@ record RaftEntry(long term, long origin, long number, int part, int parts, byte[
         byte[] body = new byte[buffer.remaining()];
         buffer.get(body);
         return new RaftEntry(term, origin, number, part, parts, body);
+    }
+
+    /** Returns the disk space for the rest of an encoded entry's batch and its records and oplog entries, if it is large. */
+    static long extraDiskBytes(ByteBuffer entry) {
+        int part = entry.getInt(entry.position() + HEADER - 2 * Integer.BYTES);
+        int parts = entry.getInt(entry.position() + HEADER - Integer.BYTES);
+        return parts <= ORDINARY_PARTS ? 0 : (3L * parts - part) * RaftConfig.PART_BYTES;
     }
 
     /** Proposals as the bodies of entries of at most {@code partBytes} each. */

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,6 +27,9 @@ public final class RaftFiles {
     private volatile boolean locked;
     private int writers;
     private volatile @Nullable Path damaged;
+
+    /** The space that the last refused entries need. */
+    private volatile long extraBytes;
 
     RaftFiles(Path group, ReplicatedState state, LogRetention retention) {
         this.group = group;
@@ -45,7 +49,24 @@ public final class RaftFiles {
 
     /** A member stops replicating before its disk is too full to flush, which would stop the process. */
     boolean acceptsEntries() {
-        return !locked && state.hasRoom();
+        return !locked && state.hasRoom(extraBytes);
+    }
+
+    /** Whether the disk has room for these entries. A large batch is refused until all of it fits. */
+    boolean accepts(List<LogEntryProto> entries) {
+        if (!entries.isEmpty()) {
+            extraBytes = entries.stream()
+                    .map(entry -> entry.getStateMachineLogEntry().getLogData())
+                    .filter(data -> data.size() >= RaftEntry.HEADER)
+                    .mapToLong(data -> RaftEntry.extraDiskBytes(data.asReadOnlyByteBuffer()))
+                    .max()
+                    .orElse(0);
+        }
+        boolean accepted = acceptsEntries();
+        if (accepted) {
+            extraBytes = 0;
+        }
+        return accepted;
     }
 
     /** Returns false if the files are locked. Otherwise the caller must call {@link #endWrite}. */
