@@ -276,7 +276,9 @@ final class MemberRpc implements RaftServerRpc {
                 case APPEND -> {
                     AppendEntriesRequestProto append = AppendEntriesRequestProto.parseFrom(body);
                     checkMeant(append.getServerRequest());
-                    yield writable && files.accepts(append.getEntriesList()) ? server.appendEntries(append) : decline(append);
+                    yield writable && files.accepts(append.getEntriesList())
+                            ? server.appendEntries(append)
+                            : decline(append);
                 }
                 case SNAPSHOT -> {
                     InstallSnapshotRequestProto snapshot = InstallSnapshotRequestProto.parseFrom(body);
