@@ -1,5 +1,6 @@
 package io.ostraka.node.set;
 
+import java.util.concurrent.locks.ReentrantLock;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Bell;
 import io.ostraka.core.time.Clock;
@@ -55,7 +56,11 @@ public final class LeaderTasks implements AutoCloseable {
     private final AtomicBoolean due = new AtomicBoolean();
 
     private final List<Slot> slots = new ArrayList<>();
-    private volatile boolean closed;
+    
+/** Held across waits. The JVM wakes a waiter of a monitor at a time that a simulation cannot replay. */
+private final ReentrantLock lock = new ReentrantLock();
+
+private volatile boolean closed;
     private volatile Throwable failure;
 
     public LeaderTasks(String name, ReplicaGroup group, Clock clock) {
@@ -76,13 +81,13 @@ public final class LeaderTasks implements AutoCloseable {
     /** Adds a task that begins only once a condition holds. The condition is checked when the group reports a change. */
     public void addWhen(BooleanSupplier allowed, Task task) {
         Slot slot = new Slot(task, allowed);
-        synchronized (this) {
+        lock.lock(); try {
             slots.add(slot);
             Optional<Leadership> now = group.leadership();
             if (now.isPresent()) {
                 begin(slot, now.get());
             }
-        }
+} finally { lock.unlock(); }
     }
 
     private void later() {
@@ -104,7 +109,7 @@ public final class LeaderTasks implements AutoCloseable {
     }
 
     /** @return whether everything runs that should; otherwise it is to be tried again */
-    private synchronized boolean reconcile() {
+    private boolean reconcile() { lock.lock(); try {
         if (closed) {
             return true;
         }
@@ -128,7 +133,7 @@ public final class LeaderTasks implements AutoCloseable {
             }
         }
         return done;
-    }
+} finally { lock.unlock(); } }
 
     private static void begin(Slot slot, Leadership leadership) {
         if (slot.allowed.getAsBoolean()) {
@@ -198,10 +203,10 @@ public final class LeaderTasks implements AutoCloseable {
     /** Ends all tasks; the leadership is over already. */
     @Override
     public void close() {
-        synchronized (this) {
+        lock.lock(); try {
             closed = true;
             slots.stream().filter(slot -> slot.running != null).forEach(LeaderTasks::end);
-        }
+} finally { lock.unlock(); }
         changed.ring();
     }
 }

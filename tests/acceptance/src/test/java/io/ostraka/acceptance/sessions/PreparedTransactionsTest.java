@@ -162,7 +162,7 @@ class PreparedTransactionsTest {
                             .append("maxTimeMS", 100)));
             fails(50, () -> database.runCommand(new Document("drop", "things").append("maxTimeMS", 100)));
             try (ClientSession other = begin()) {
-                fails(112, () -> things.updateOne(other, eq("_id", 1), inc("n", 1)));
+                fails(50, () -> database.runCommand(other, Document.parse("{findAndModify: 'things', query: {_id: 1}, remove: true, maxTimeMS: 100}")));
             }
 
             commit(session, time);

@@ -1,5 +1,8 @@
 package io.ostraka.acceptance.simulation;
 
+import java.util.Map;
+import java.util.Comparator;
+import java.util.WeakHashMap;
 import io.ostraka.core.time.Clock;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -48,7 +51,11 @@ final class Scheduler implements Executor, Clock {
 
     private final Random random;
     private final List<Runnable> ready = new ArrayList<>();
-    private final PriorityQueue<Timer> timers = new PriorityQueue<>();
+    
+/** Numbers the threads as they start. The JDK wakes a set of threads in an order that depends on earlier runs. */
+private final Map<Runnable, Long> startOrder = new WeakHashMap<>();
+
+private long started; private final PriorityQueue<Timer> timers = new PriorityQueue<>();
     /** Read and written by one thread at a time; which, changes. */
     private final AtomicLong nanos = new AtomicLong(1);
 
@@ -104,10 +111,7 @@ final class Scheduler implements Executor, Clock {
         Runnable next = null;
         synchronized (ready) {
             if (!ready.isEmpty()) {
-                int drawn = random.nextInt(ready.size());
-                next = ready.get(drawn);
-                ready.set(drawn, ready.getLast());
-                ready.removeLast();
+                ready.sort(Comparator.comparing(startOrder::get)); next = ready.remove(random.nextInt(ready.size()));
             }
         }
         if (next != null) {
@@ -149,7 +153,7 @@ final class Scheduler implements Executor, Clock {
     @Override
     public void execute(Runnable continuation) {
         synchronized (ready) {
-            ready.add(continuation);
+            startOrder.putIfAbsent(continuation, started++); ready.add(continuation);
             ready.notifyAll();
         }
     }

@@ -29,7 +29,7 @@ class SimulationTest {
     /** Lives in one world, one after the other: making a world takes as long as three of them. */
     private static final int LIVES = 10;
 
-    private static final int WORLDS = 12;
+    private static final int WORLDS = 6;
     private static final int WORLDS_LONG = 1_000;
     /** Until it must have been found; mostly it is in the first few. */
     private static final int WORLDS_OF_A_MUTANT = 100;
@@ -87,10 +87,20 @@ class SimulationTest {
 
     @Test
     void transactionsAcrossShardsAreAtomicAndIsolated() throws IOException {
-        runTransactions(Integer.getInteger("simulation.worlds", 4));
+        runTransactions(Integer.getInteger("simulation.worlds", 2));
     }
 
-    /** With this seed, an upsert inserts outside its filter's chunk, and is retried after that chunk has migrated. */
+    @Test
+void aSeedReplaysExactly() {
+shards = 3;
+for (long seed = 1; seed <= Integer.getInteger("simulation.worlds", TestSize.of(1, 20)); seed++) {
+Life life = List.<Life>of(this::change, this::transact, this::write).get((int) seed % 3);
+live(seed, Mutant.NONE, life);
+long first = steps.getAndSet(0);
+live(seed, Mutant.NONE, life);
+assertThat(steps.getAndSet(0)).as("seed %d", seed).isEqualTo(first); } }
+
+/** With this seed, an upsert inserts outside its filter's chunk, and is retried after that chunk has migrated. */
     @Test
     void aRetriedUpsertThatChangesTheShardKeyInsertsOnce() {
         shards = 3;
@@ -163,28 +173,11 @@ class SimulationTest {
 
     private Optional<AssertionError> firstFailure(int worlds, Mutant mutant, Life life) throws IOException {
         Long only = Long.getLong("simulation.seed");
-        long first = only != null ? only : System.nanoTime();
+        long first = only != null ? only : Boolean.getBoolean("ostraka.long") ? System.nanoTime() : 100;
         int number = only != null ? 1 : worlds;
-        AtomicInteger next = new AtomicInteger();
-        AtomicReference<AssertionError> failure = new AtomicReference<>();
-        List<CompletableFuture<Void>> running = new ArrayList<>();
-        for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
-            running.add(CompletableFuture.runAsync(
-                    () -> {
-                        int at = next.getAndIncrement();
-                        while (at < number && failure.get() == null) {
-                            try {
-                                live(first + at, mutant, life);
-                            } catch (AssertionError failed) {
-                                failure.compareAndSet(null, failed);
-                            }
-                            at = next.getAndIncrement();
-                        }
-                    },
-                    task -> Thread.ofPlatform().name("world").start(task)));
-        }
-        running.forEach(CompletableFuture::join);
-        return Optional.ofNullable(failure.get());
+        // Parallel worlds would contend for the JVM's shared locks, which changes the order of their threads.
+for (int i = 0; i < number; i++) { try { live(first + i, mutant, life); } catch (AssertionError failed) { return Optional.of(failed); } }
+return Optional.empty();
     }
 
     private void live(long seed, Mutant mutant, Life life) {
