@@ -1,5 +1,6 @@
 package io.ostraka.server.process;
 
+import java.util.function.Consumer;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandDecorator;
 import io.ostraka.command.spec.ShardingSpecs;
@@ -45,8 +46,8 @@ final class ClusterFence {
                 .toList();
     }
 
-    Command<?> rejoinCommand() {
-        return ShardingSpecs.REJOIN_CLUSTER.withParser(_ -> 1).handle((_, operation) -> {
+    Command<?> rejoinCommand(Consumer<Operation> check) {
+        return ShardingSpecs.REJOIN_CLUSTER.withParser(fields -> fields.bool("force", false)).handle((force, operation) -> {
             if (kind != MemberProcess.Kind.CONFIG && !operation.client().ofCluster()) {
                 throw ErrorCode.ILLEGAL_OPERATION.because(
                         "rejoinCluster runs on the config server primary. For a shard, run sh.addShard() on a router.");
@@ -54,7 +55,7 @@ final class ClusterFence {
             if (kind == MemberProcess.Kind.CONFIG && operation.client().ofCluster()) {
                 throw ErrorCode.ILLEGAL_OPERATION.because("%s is a config server, not a shard", set.connectionString());
             }
-            set.identity().rejoin(operation);
+            if (!force && !set.identity().isAttached()) { check.accept(operation); } set.identity().rejoin(operation);
             return new BsonDocument();
         });
     }

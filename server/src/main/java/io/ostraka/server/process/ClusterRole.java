@@ -1,5 +1,6 @@
 package io.ostraka.server.process;
 
+import java.util.function.Consumer;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
@@ -35,7 +36,11 @@ final class ClusterRole {
     private final AtomicReference<ShardServer> shard = new AtomicReference<>();
     private final AtomicReference<Optional<ConfigServer>> config = new AtomicReference<>(Optional.empty());
 
-    private ClusterRole() {}
+    private Consumer<Operation> rejoinCheck = _ -> {};
+
+private ClusterRole() {}
+
+void checkRejoin(Operation operation) { rejoinCheck.accept(operation); }
 
     /** The part of a member that is in no cluster. */
     static ClusterRole none() {
@@ -89,7 +94,7 @@ final class ClusterRole {
                 member.clock(),
                 member.settings().clock(),
                 none)));
-        commands.addAll(configCommands.like(unstarted.commands()));
+        rejoinCheck = unstarted::checkRejoin; commands.addAll(configCommands.like(unstarted.commands()));
         sections.put(
                 "shardedIndexConsistency",
                 () -> config.get().map(ConfigServer::indexConsistency).orElseGet(BsonDocument::new));

@@ -252,7 +252,7 @@ public final class MemberProcess implements AutoCloseable {
         all.add(ConnPoolStatsCommand.of(foundation.client(member.clock()), _ -> new BsonDocument()));
         all.addAll(MemberAnalyzer.commands(member));
         all.addAll(cluster.commands());
-        all.add(fence.rejoinCommand());
+        all.add(fence.rejoinCommand(cluster::checkRejoin));
         all.add(member.views().keySampler().command(member.settings().clock()));
         return CommandTable.of(fence.around(NodeCommands.transactional(member, all)));
     }

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config;
 
+import io.ostraka.sharding.config.shards.RejoinCheck;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 
@@ -173,7 +174,10 @@ public final class ConfigServer implements AutoCloseable {
         }
     }
 
-    /** Takes over: goes on with what another leader left, and starts the balancer. */
+    /** Throws unless the stored catalog is as recent as the shards. */
+public void checkRejoin(Operation operation) { RejoinCheck.run(new ClusterCatalog(parts.store(), services.changelog(), parts.clock(), parts.ids()), parts.client(), operation); }
+
+/** Takes over: goes on with what another leader left, and starts the balancer. */
     public static ConfigServer start(Parts parts) {
         ConfigServer server = new ConfigServer(parts);
         server.clusterId = clusterId(parts);

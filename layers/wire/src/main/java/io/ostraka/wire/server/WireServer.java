@@ -1,5 +1,6 @@
 package io.ostraka.wire.server;
 
+import java.util.Comparator;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 
 import io.ostraka.core.log.LogEvent;
@@ -328,7 +329,7 @@ public final class WireServer implements AutoCloseable {
         parts.cursors().close();
         vitalRequests.shutdown();
         long deadline = parts.clock().nanos() + parts.limits().closes().toNanos();
-        for (Thread thread : List.copyOf(threads)) {
+        for (Thread thread : threads.stream().sorted(Comparator.comparingLong(Thread::threadId)).toList()) {
             join(thread, deadline);
         }
         if (!threads.isEmpty()) {

@@ -54,9 +54,7 @@ record ShardBinding(ConfigServices services, Supplier<ObjectId> clusterId) {
                     "%s does not have the data of shard '%s'. Start it on that data, or add force: true to addShard to continue without the shard's documents.",
                     primary, known.id());
         }
-        if (otherSet || authority == Authority.REPORT) {
-            probe().checkAbandoned(known.set(), known.hosts(), hosts, operation);
-        }
+        probe().checkAbandoned(known.set(), known.hosts(), hosts, operation);
         return claimed;
     }
 
