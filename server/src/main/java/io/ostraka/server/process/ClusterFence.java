@@ -1,6 +1,5 @@
 package io.ostraka.server.process;
 
-import java.util.function.Consumer;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandDecorator;
 import io.ostraka.command.spec.ShardingSpecs;
@@ -12,6 +11,7 @@ import io.ostraka.node.set.ReplicaSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
@@ -47,17 +47,23 @@ final class ClusterFence {
     }
 
     Command<?> rejoinCommand(Consumer<Operation> check) {
-        return ShardingSpecs.REJOIN_CLUSTER.withParser(fields -> fields.bool("force", false)).handle((force, operation) -> {
-            if (kind != MemberProcess.Kind.CONFIG && !operation.client().ofCluster()) {
-                throw ErrorCode.ILLEGAL_OPERATION.because(
-                        "rejoinCluster runs on the config server primary. For a shard, run sh.addShard() on a router.");
-            }
-            if (kind == MemberProcess.Kind.CONFIG && operation.client().ofCluster()) {
-                throw ErrorCode.ILLEGAL_OPERATION.because("%s is a config server, not a shard", set.connectionString());
-            }
-            if (!force && !set.identity().isAttached()) { check.accept(operation); } set.identity().rejoin(operation);
-            return new BsonDocument();
-        });
+        return ShardingSpecs.REJOIN_CLUSTER
+                .withParser(fields -> fields.bool("force", false))
+                .handle((force, operation) -> {
+                    if (kind != MemberProcess.Kind.CONFIG && !operation.client().ofCluster()) {
+                        throw ErrorCode.ILLEGAL_OPERATION.because(
+                                "rejoinCluster runs on the config server primary. For a shard, run sh.addShard() on a router.");
+                    }
+                    if (kind == MemberProcess.Kind.CONFIG && operation.client().ofCluster()) {
+                        throw ErrorCode.ILLEGAL_OPERATION.because(
+                                "%s is a config server, not a shard", set.connectionString());
+                    }
+                    if (!force && !set.identity().isAttached()) {
+                        check.accept(operation);
+                    }
+                    set.identity().rejoin(operation);
+                    return new BsonDocument();
+                });
     }
 
     private void check(Operation operation) {

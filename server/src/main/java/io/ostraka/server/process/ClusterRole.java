@@ -1,6 +1,5 @@
 package io.ostraka.server.process;
 
-import java.util.function.Consumer;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
@@ -38,9 +38,11 @@ final class ClusterRole {
 
     private Consumer<Operation> rejoinCheck = _ -> {};
 
-private ClusterRole() {}
+    private ClusterRole() {}
 
-void checkRejoin(Operation operation) { rejoinCheck.accept(operation); }
+    void checkRejoin(Operation operation) {
+        rejoinCheck.accept(operation);
+    }
 
     /** The part of a member that is in no cluster. */
     static ClusterRole none() {
@@ -94,7 +96,8 @@ void checkRejoin(Operation operation) { rejoinCheck.accept(operation); }
                 member.clock(),
                 member.settings().clock(),
                 none)));
-        rejoinCheck = unstarted::checkRejoin; commands.addAll(configCommands.like(unstarted.commands()));
+        rejoinCheck = unstarted::checkRejoin;
+        commands.addAll(configCommands.like(unstarted.commands()));
         sections.put(
                 "shardedIndexConsistency",
                 () -> config.get().map(ConfigServer::indexConsistency).orElseGet(BsonDocument::new));

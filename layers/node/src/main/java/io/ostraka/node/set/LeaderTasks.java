@@ -1,6 +1,5 @@
 package io.ostraka.node.set;
 
-import java.util.concurrent.locks.ReentrantLock;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Bell;
 import io.ostraka.core.time.Clock;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -56,11 +56,11 @@ public final class LeaderTasks implements AutoCloseable {
     private final AtomicBoolean due = new AtomicBoolean();
 
     private final List<Slot> slots = new ArrayList<>();
-    
-/** Held across waits. The JVM wakes a waiter of a monitor at a time that a simulation cannot replay. */
-private final ReentrantLock lock = new ReentrantLock();
 
-private volatile boolean closed;
+    /** Held across waits. The JVM wakes a waiter of a monitor at a time that a simulation cannot replay. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private volatile boolean closed;
     private volatile Throwable failure;
 
     public LeaderTasks(String name, ReplicaGroup group, Clock clock) {
@@ -81,13 +81,16 @@ private volatile boolean closed;
     /** Adds a task that begins only once a condition holds. The condition is checked when the group reports a change. */
     public void addWhen(BooleanSupplier allowed, Task task) {
         Slot slot = new Slot(task, allowed);
-        lock.lock(); try {
+        lock.lock();
+        try {
             slots.add(slot);
             Optional<Leadership> now = group.leadership();
             if (now.isPresent()) {
                 begin(slot, now.get());
             }
-} finally { lock.unlock(); }
+        } finally {
+            lock.unlock();
+        }
     }
 
     private void later() {
@@ -109,31 +112,36 @@ private volatile boolean closed;
     }
 
     /** @return whether everything runs that should; otherwise it is to be tried again */
-    private boolean reconcile() { lock.lock(); try {
-        if (closed) {
-            return true;
-        }
-        boolean done = true;
-        Optional<Leadership> now = group.leadership();
-        for (Slot slot : slots) {
-            if (slot.running != null && (now.isEmpty() || slot.under != now.get())) {
-                end(slot);
+    private boolean reconcile() {
+        lock.lock();
+        try {
+            if (closed) {
+                return true;
             }
-            if (slot.running == null && now.isPresent()) {
-                try {
-                    begin(slot, now.get());
-                } catch (RuntimeException failed) {
-                    LogEvent.log(
-                            LOG.atWarn(),
-                            20_000_008,
-                            "A background task of the primary failed to start and will be retried",
-                            failed);
-                    done = false;
+            boolean done = true;
+            Optional<Leadership> now = group.leadership();
+            for (Slot slot : slots) {
+                if (slot.running != null && (now.isEmpty() || slot.under != now.get())) {
+                    end(slot);
+                }
+                if (slot.running == null && now.isPresent()) {
+                    try {
+                        begin(slot, now.get());
+                    } catch (RuntimeException failed) {
+                        LogEvent.log(
+                                LOG.atWarn(),
+                                20_000_008,
+                                "A background task of the primary failed to start and will be retried",
+                                failed);
+                        done = false;
+                    }
                 }
             }
+            return done;
+        } finally {
+            lock.unlock();
         }
-        return done;
-} finally { lock.unlock(); } }
+    }
 
     private static void begin(Slot slot, Leadership leadership) {
         if (slot.allowed.getAsBoolean()) {
@@ -203,10 +211,13 @@ private volatile boolean closed;
     /** Ends all tasks; the leadership is over already. */
     @Override
     public void close() {
-        lock.lock(); try {
+        lock.lock();
+        try {
             closed = true;
             slots.stream().filter(slot -> slot.running != null).forEach(LeaderTasks::end);
-} finally { lock.unlock(); }
+        } finally {
+            lock.unlock();
+        }
         changed.ring();
     }
 }

@@ -1,6 +1,5 @@
 package io.ostraka.sharding.config;
 
-import io.ostraka.sharding.config.shards.RejoinCheck;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 
@@ -47,6 +46,7 @@ import io.ostraka.sharding.config.services.MigrationRunner;
 import io.ostraka.sharding.config.services.ShardingSettings;
 import io.ostraka.sharding.config.shards.AddShardCommand;
 import io.ostraka.sharding.config.shards.DrainCommands;
+import io.ostraka.sharding.config.shards.RejoinCheck;
 import io.ostraka.sharding.config.shards.ShardCommands;
 import io.ostraka.sharding.config.shards.ShardDrainer;
 import io.ostraka.sharding.config.zones.ZoneCommands;
@@ -175,9 +175,14 @@ public final class ConfigServer implements AutoCloseable {
     }
 
     /** Throws unless the stored catalog is as recent as the shards. */
-public void checkRejoin(Operation operation) { RejoinCheck.run(new ClusterCatalog(parts.store(), services.changelog(), parts.clock(), parts.ids()), parts.client(), operation); }
+    public void checkRejoin(Operation operation) {
+        RejoinCheck.run(
+                new ClusterCatalog(parts.store(), services.changelog(), parts.clock(), parts.ids()),
+                parts.client(),
+                operation);
+    }
 
-/** Takes over: goes on with what another leader left, and starts the balancer. */
+    /** Takes over: goes on with what another leader left, and starts the balancer. */
     public static ConfigServer start(Parts parts) {
         ConfigServer server = new ConfigServer(parts);
         server.clusterId = clusterId(parts);

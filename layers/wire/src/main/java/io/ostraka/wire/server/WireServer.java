@@ -1,6 +1,5 @@
 package io.ostraka.wire.server;
 
-import java.util.Comparator;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 
 import io.ostraka.core.log.LogEvent;
@@ -17,6 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -329,7 +329,9 @@ public final class WireServer implements AutoCloseable {
         parts.cursors().close();
         vitalRequests.shutdown();
         long deadline = parts.clock().nanos() + parts.limits().closes().toNanos();
-        for (Thread thread : threads.stream().sorted(Comparator.comparingLong(Thread::threadId)).toList()) {
+        for (Thread thread : threads.stream()
+                .sorted(Comparator.comparingLong(Thread::threadId))
+                .toList()) {
             join(thread, deadline);
         }
         if (!threads.isEmpty()) {

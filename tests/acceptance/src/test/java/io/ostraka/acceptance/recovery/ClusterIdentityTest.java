@@ -152,23 +152,26 @@ class ClusterIdentityTest {
         assertThat(data(client).countDocuments()).isEqualTo(100);
     }
 
-@Test
-void aReplacedShardCannotReturnBesideItsSuccessor() {
-start(1, 1);
-Node original = shard.getFirst();
-Path image = LocalMembers.crashImage(original.process(), root.resolve("copy"));
-original.close();
-addShard(members.start(Kind.SHARD, image), "");
-Node returned = members.restart(original);
-assertThatThrownBy(() -> addShard(returned, "")).hasMessageContaining("still has a primary"); }
+    @Test
+    void aReplacedShardCannotReturnBesideItsSuccessor() {
+        start(1, 1);
+        Node original = shard.getFirst();
+        Path image = LocalMembers.crashImage(original.process(), root.resolve("copy"));
+        original.close();
+        addShard(members.start(Kind.SHARD, image), "");
+        Node returned = members.restart(original);
+        assertThatThrownBy(() -> addShard(returned, "")).hasMessageContaining("still has a primary");
+    }
 
-@Test
-void aConfigServerThatMissedAPlacementChangeRejoinsOnlyByForce() {
-start(1, 1);
-Path image = LocalMembers.crashImage(config.getFirst().process(), root.resolve("copy"));
-new Admin(client).run("{shardCollection: 'd.c', key: {_id: 1}}");
-config.forEach(Node::close);
-Node stale = members.start(Kind.CONFIG, image);
-assertThatThrownBy(() -> stale.admin().run("{rejoinCluster: 1}")).hasMessageContaining("newer placement of d.c");
-stale.admin().run("{rejoinCluster: 1, force: true}"); }
+    @Test
+    void aConfigServerThatMissedAPlacementChangeRejoinsOnlyByForce() {
+        start(1, 1);
+        Path image = LocalMembers.crashImage(config.getFirst().process(), root.resolve("copy"));
+        new Admin(client).run("{shardCollection: 'd.c', key: {_id: 1}}");
+        config.forEach(Node::close);
+        Node stale = members.start(Kind.CONFIG, image);
+        assertThatThrownBy(() -> stale.admin().run("{rejoinCluster: 1}"))
+                .hasMessageContaining("newer placement of d.c");
+        stale.admin().run("{rejoinCluster: 1, force: true}");
+    }
 }

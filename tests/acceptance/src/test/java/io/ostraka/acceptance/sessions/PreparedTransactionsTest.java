@@ -162,7 +162,12 @@ class PreparedTransactionsTest {
                             .append("maxTimeMS", 100)));
             fails(50, () -> database.runCommand(new Document("drop", "things").append("maxTimeMS", 100)));
             try (ClientSession other = begin()) {
-                fails(50, () -> database.runCommand(other, Document.parse("{findAndModify: 'things', query: {_id: 1}, remove: true, maxTimeMS: 100}")));
+                fails(
+                        50,
+                        () -> database.runCommand(
+                                other,
+                                Document.parse(
+                                        "{findAndModify: 'things', query: {_id: 1}, remove: true, maxTimeMS: 100}")));
             }
 
             commit(session, time);
@@ -308,7 +313,8 @@ class PreparedTransactionsTest {
         try (ClientSession session = begin()) {
             things.updateOne(session, eq("_id", 1), inc("n", 1));
             BsonTimestamp time = prepare(session);
-            assertThat(find(1, "afterClusterTime", before, 10_000)).containsEntry("n", 0);
+            assertThat(find(2, "afterClusterTime", time, 10_000)).containsEntry("n", 0);
+            fails(50, () -> find(1, "afterClusterTime", before, 100));
             fails(50, () -> find(1, "afterClusterTime", time, 100));
             // Another collection's readers have nothing to wait for, unless they look into this one.
             Document aggregate = new Document("aggregate", "calm")

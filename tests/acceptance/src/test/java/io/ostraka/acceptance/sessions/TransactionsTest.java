@@ -335,7 +335,8 @@ class TransactionsTest {
         });
         assertThat(things.countDocuments(gte("_id", 1_000))).isEqualTo(24);
         in(session -> fails(257, false, () -> {
-            for (int i = 0; i < 321; i++) { things.insertOne(session, new Document("_id", 2_000 + i).append("text", text));
+            for (int i = 0; i < 321; i++) {
+                things.insertOne(session, new Document("_id", 2_000 + i).append("text", text));
             }
         }));
         assertThat(things.countDocuments(gte("_id", 2_000))).isZero();

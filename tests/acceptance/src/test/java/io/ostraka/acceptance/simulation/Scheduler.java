@@ -1,15 +1,15 @@
 package io.ostraka.acceptance.simulation;
 
-import java.util.Map;
-import java.util.Comparator;
-import java.util.WeakHashMap;
 import io.ostraka.core.time.Clock;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -51,11 +51,12 @@ final class Scheduler implements Executor, Clock {
 
     private final Random random;
     private final List<Runnable> ready = new ArrayList<>();
-    
-/** Numbers the threads as they start. The JDK wakes a set of threads in an order that depends on earlier runs. */
-private final Map<Runnable, Long> startOrder = new WeakHashMap<>();
 
-private long started; private final PriorityQueue<Timer> timers = new PriorityQueue<>();
+    /** Numbers the threads as they start. The JDK wakes a set of threads in an order that depends on earlier runs. */
+    private final Map<Runnable, Long> startOrder = new WeakHashMap<>();
+
+    private long started;
+    private final PriorityQueue<Timer> timers = new PriorityQueue<>();
     /** Read and written by one thread at a time; which, changes. */
     private final AtomicLong nanos = new AtomicLong(1);
 
@@ -111,7 +112,8 @@ private long started; private final PriorityQueue<Timer> timers = new PriorityQu
         Runnable next = null;
         synchronized (ready) {
             if (!ready.isEmpty()) {
-                ready.sort(Comparator.comparing(startOrder::get)); next = ready.remove(random.nextInt(ready.size()));
+                ready.sort(Comparator.comparing(startOrder::get));
+                next = ready.remove(random.nextInt(ready.size()));
             }
         }
         if (next != null) {
@@ -153,7 +155,8 @@ private long started; private final PriorityQueue<Timer> timers = new PriorityQu
     @Override
     public void execute(Runnable continuation) {
         synchronized (ready) {
-            startOrder.putIfAbsent(continuation, started++); ready.add(continuation);
+            startOrder.putIfAbsent(continuation, started++);
+            ready.add(continuation);
             ready.notifyAll();
         }
     }

@@ -7,14 +7,11 @@ import io.ostraka.acceptance.support.TestSize;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,16 +88,18 @@ class SimulationTest {
     }
 
     @Test
-void aSeedReplaysExactly() {
-shards = 3;
-for (long seed = 1; seed <= Integer.getInteger("simulation.worlds", TestSize.of(1, 20)); seed++) {
-Life life = List.<Life>of(this::change, this::transact, this::write).get((int) seed % 3);
-live(seed, Mutant.NONE, life);
-long first = steps.getAndSet(0);
-live(seed, Mutant.NONE, life);
-assertThat(steps.getAndSet(0)).as("seed %d", seed).isEqualTo(first); } }
+    void aSeedReplaysExactly() {
+        shards = 3;
+        for (long seed = 1; seed <= Integer.getInteger("simulation.worlds", TestSize.of(1, 20)); seed++) {
+            Life life = List.<Life>of(this::change, this::transact, this::write).get((int) seed % 3);
+            live(seed, Mutant.NONE, life);
+            long first = steps.getAndSet(0);
+            live(seed, Mutant.NONE, life);
+            assertThat(steps.getAndSet(0)).as("seed %d", seed).isEqualTo(first);
+        }
+    }
 
-/** With this seed, an upsert inserts outside its filter's chunk, and is retried after that chunk has migrated. */
+    /** With this seed, an upsert inserts outside its filter's chunk, and is retried after that chunk has migrated. */
     @Test
     void aRetriedUpsertThatChangesTheShardKeyInsertsOnce() {
         shards = 3;
@@ -176,8 +175,14 @@ assertThat(steps.getAndSet(0)).as("seed %d", seed).isEqualTo(first); } }
         long first = only != null ? only : Boolean.getBoolean("ostraka.long") ? System.nanoTime() : 100;
         int number = only != null ? 1 : worlds;
         // Parallel worlds would contend for the JVM's shared locks, which changes the order of their threads.
-for (int i = 0; i < number; i++) { try { live(first + i, mutant, life); } catch (AssertionError failed) { return Optional.of(failed); } }
-return Optional.empty();
+        for (int i = 0; i < number; i++) {
+            try {
+                live(first + i, mutant, life);
+            } catch (AssertionError failed) {
+                return Optional.of(failed);
+            }
+        }
+        return Optional.empty();
     }
 
     private void live(long seed, Mutant mutant, Life life) {

@@ -9,6 +9,7 @@ import com.mongodb.client.model.Filters;
 import io.ostraka.acceptance.histories.Bank;
 import io.ostraka.acceptance.histories.Chunks;
 import io.ostraka.acceptance.histories.ListAppend;
+import io.ostraka.acceptance.histories.StreamPrefix;
 import io.ostraka.acceptance.histories.UnderFaults;
 import io.ostraka.acceptance.histories.Workload;
 import io.ostraka.acceptance.reference.Server;
@@ -34,6 +35,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
+import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -130,8 +132,10 @@ class CommitCrashTest {
     @Test
     void aRestartedCoordinatorAbortsOrFinishesItsCommits() {
         ThreeShards data = ThreeShards.create(direct.getLast().client());
+        BsonTimestamp start = data.admin("{ping: 1}").get("operationTime", BsonTimestamp.class);
         crash(data, Step.ONE_PREPARED, 0);
         crash(data, Step.DECIDED, 0);
+        new StreamPrefix(command -> data.database().runCommand(command, BsonDocument.class), "things").check(start, 1);
     }
 
     @Test
@@ -175,7 +179,7 @@ class CommitCrashTest {
                 .append("txnNumber", new BsonInt64(id))
                 .append("autocommit", BsonBoolean.FALSE);
         BsonDocument insert = BsonDocument.parse(format(
-                "{insert: 'things', documents: [{_id: %d, k: 5}, {_id: %<d, k: 15}, {_id: %<d, k: 25}], startTransaction: true}",
+                "{insert: 'things', documents: [{round: %d, k: 5}, {round: %<d, k: 15}, {round: %<d, k: 25}], startTransaction: true}",
                 id));
         insert.putAll(session);
         BsonDocument commit = BsonDocument.parse("{commitTransaction: 1, $db: 'admin'}");
@@ -207,7 +211,7 @@ class CommitCrashTest {
                     () -> !has(1, "preparedTransactions", session)
                             && !has(2, "preparedTransactions", session)
                             && !has(0, "transaction_coordinators", session));
-            assertThat(data.things().countDocuments(Filters.eq("_id", id)))
+            assertThat(data.things().countDocuments(Filters.eq("round", id)))
                     .as("%s, process %s", step, victim)
                     .isEqualTo(code.get() == 0 ? 3 : 0);
         } catch (IOException e) {

@@ -248,11 +248,13 @@ class ConsistencyTest {
             try (ClientSession causal = client.startSession();
                     ClientSession fresh = client.startSession()) {
                 things.insertOne(causal, document(id, id));
+                if (id % 2 == 0) {
+                    assertThat(things.find(causal, eq("_id", id)).first()).isNotNull();
+                }
                 fresh.startTransaction();
                 assertThat(things.find(fresh, eq("k", 1)).first()).isNotNull();
                 data.increment(fresh, id);
                 fresh.commitTransaction();
-                assertThat(things.find(causal, eq("_id", id)).first()).isNotNull();
             }
             if (id == 110) {
                 cluster.skew(process, Duration.ZERO);

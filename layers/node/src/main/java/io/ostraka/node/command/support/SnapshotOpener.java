@@ -289,11 +289,8 @@ public final class SnapshotOpener {
             return;
         }
         RawDocument concern = operation.options().readConcern().orElse(RawDocument.EMPTY);
-        if (new BsonString("linearizable").equals(concern.get("level"))
-                || RouterTimestamp.AFTER_PREPARED.equals(concern.get("afterClusterTime"))) {
+        if (new BsonString("linearizable").equals(concern.get("level")) || concern.find("afterClusterTime") != null) {
             PreparedReads.await(views, PreparedReads.ANY_TIME, scope, operation);
-        } else if (concern.get("afterClusterTime") instanceof BsonTimestamp after) {
-            PreparedReads.await(views, after.getValue(), scope, operation);
         }
     }
 

@@ -1,39 +1,71 @@
 package io.ostraka.sharding.config.shards;
 
-import io.ostraka.wire.replicaset.ReplicaSetClient;
-import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.core.error.CommandException;
-import io.ostraka.core.bson.RawBuilder;
-import java.util.Map;
-import org.jspecify.annotations.NullMarked;
-import org.bson.BsonDocument;
 import io.ostraka.core.placement.RoutingTable;
-import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.ClusterCatalog;
-import io.ostraka.core.error.ErrorCode;
+import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.wire.client.ClusterClient;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
+import java.util.Map;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
 /** Finds out whether recovered config servers have missed a placement change that a shard has applied. */
 @NullMarked
 public final class RejoinCheck {
-private static final long TIMEOUT_MILLIS = 5_000;
+    private static final long TIMEOUT_MILLIS = 5_000;
 
-private RejoinCheck() {}
+    private RejoinCheck() {}
 
-/** Throws IllegalOperation if a shard is ahead of the catalog, or cannot be asked. */
-public static void run(ClusterCatalog catalog, ClusterClient client, Operation operation) {
-for (ShardRow shard : catalog.shards()) { if (!shard.id().equals(ShardId.CONFIG)) {
-versions(shard, client, operation).forEach((namespace, version) -> {
-if (catalog.table(Namespace.parse(namespace)).filter(table -> covers(table, version.asDocument())).isEmpty()) {
-throw ErrorCode.ILLEGAL_OPERATION.because("Cannot rejoin: shard '%s' has a newer placement of %s than this config server, so documents would become unreachable. Recover from a more recent member; see docs/operations/recovery.md.", shard.id(), namespace); } }); } } }
+    /** Throws IllegalOperation if a shard is ahead of the catalog, or cannot be asked. */
+    public static void run(ClusterCatalog catalog, ClusterClient client, Operation operation) {
+        for (ShardRow shard : catalog.shards()) {
+            if (!shard.id().equals(ShardId.CONFIG)) {
+                versions(shard, client, operation).forEach((namespace, version) -> {
+                    if (catalog.table(Namespace.parse(namespace))
+                            .filter(table -> covers(table, version.asDocument()))
+                            .isEmpty()) {
+                        throw ErrorCode.ILLEGAL_OPERATION.because(
+                                "Cannot rejoin: shard '%s' has a newer placement of %s than this config server, so documents would become unreachable. Recover from a more recent member; see docs/operations/recovery.md.",
+                                shard.id(), namespace);
+                    }
+                });
+            }
+        }
+    }
 
-private static boolean covers(RoutingTable table, BsonDocument version) {
-int order = version.getTimestamp("timestamp").compareTo(table.head().generation().timestamp());
-return order < 0 || (order == 0 && version.getTimestamp("placementVersion").getTime() <= table.highest().major()); }
+    private static boolean covers(RoutingTable table, BsonDocument version) {
+        int order = version.getTimestamp("timestamp")
+                .compareTo(table.head().generation().timestamp());
+        return order < 0
+                || (order == 0
+                        && version.getTimestamp("placementVersion").getTime()
+                                <= table.highest().major());
+    }
 
-private static BsonDocument versions(ShardRow shard, ClusterClient client, Operation operation) {
-try {
-return new ReplicaSetClient(client, shard.connectionString()).run("admin", new RawBuilder().put("shardingState", 1).build(), Map.of(), true, Operation.ofProcess("shardingState", "admin", operation.deadline().atMost(TIMEOUT_MILLIS))).toBson().getDocument("versions", new BsonDocument());
-} catch (CommandException e) {
-throw ErrorCode.ILLEGAL_OPERATION.because("Cannot compare this config server's metadata with shard '%s': %s. Start the shard, or add force: true to rejoinCluster.", shard.id(), String.valueOf(e.getMessage())); } } }
+    private static BsonDocument versions(ShardRow shard, ClusterClient client, Operation operation) {
+        try {
+            return new ReplicaSetClient(client, shard.connectionString())
+                    .run(
+                            "admin",
+                            new RawBuilder().put("shardingState", 1).build(),
+                            Map.of(),
+                            true,
+                            Operation.ofProcess(
+                                    "shardingState",
+                                    "admin",
+                                    operation.deadline().atMost(TIMEOUT_MILLIS)))
+                    .toBson()
+                    .getDocument("versions", new BsonDocument());
+        } catch (CommandException e) {
+            throw ErrorCode.ILLEGAL_OPERATION.because(
+                    "Cannot compare this config server's metadata with shard '%s': %s. Start the shard, or add force: true to rejoinCluster.",
+                    shard.id(), String.valueOf(e.getMessage()));
+        }
+    }
+}
