@@ -16,6 +16,7 @@ import io.ostraka.storage.directory.DiskReserve;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.bson.BsonTimestamp;
 
@@ -29,6 +30,9 @@ public final class Proposer {
     private final DiskReserve reserve;
     private final PendingProposals pending;
     private final WriteGate gate = new WriteGate();
+
+    /** The size of the proposals that are not applied yet, whose disk space is still free. */
+    private final AtomicLong pendingBytes = new AtomicLong();
 
     public Proposer(ReplicaGroup group, HybridClock clock, DiskReserve reserve) {
         this.group = group;
@@ -125,6 +129,9 @@ public final class Proposer {
         CompletableFuture<Fate> fate = null;
         long appliedBytes = changes.patchedBytes();
         PendingProposals.Pending tracked = pending.add(locks.leadership());
+        long size = changes.bytes();
+        pendingBytes.addAndGet(size);
+        var _ = tracked.ended().thenRun(() -> pendingBytes.addAndGet(-size));
         try {
             proposals.add(encode(changes));
             for (ChangeList each : company.changes()) {
@@ -172,7 +179,7 @@ public final class Proposer {
     /** Every write passes through here, so this is where the disk reserve holds. */
     private byte[] encode(ChangeList changes) {
         if (changes.needsDiskSpace()) {
-            reserve.admit(changes.bytes());
+            reserve.admit(changes.bytes(), pendingBytes.get());
         }
         return changes.encode(reading());
     }

@@ -77,11 +77,11 @@ public final class DiskReserve {
         fullMembers = List.copyOf(hosts);
     }
 
-    /** Admits a write of about this size, or throws OutOfDiskSpace. It may take half of the reserve. */
-    public void admit(long bytes) {
+    /** Admits a write of about this size, or throws OutOfDiskSpace. With concurrent writes it totals {@code pendingBytes}, which may take half of the reserve. */
+    public void admit(long bytes, long pendingBytes) {
         admittedBytes.addAndGet(bytes);
         check();
-        long needed = COPIES * bytes + bytes() / 2;
+        long needed = COPIES * pendingBytes + bytes() / 2;
         if (sample.freeBytes() < needed) {
             throw ErrorCode.OUT_OF_DISK_SPACE.because(
                     "The write needs %d bytes of free disk space, but only %d are available. Free some space, or write less at once.",

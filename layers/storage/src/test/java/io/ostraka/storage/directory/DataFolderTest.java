@@ -124,8 +124,8 @@ class DataFolderTest {
     @Test
     void rejectsAWriteWhoseCopiesWouldFillTheDisk() {
         DiskReserve reserve = new DiskReserve(() -> 400 << 20, 256 << 20, Clock.SYSTEM);
-        reserve.admit(48 << 20);
-        assertThatThrownBy(() -> reserve.admit(256 << 20))
+        reserve.admit(1 << 20, 48 << 20);
+        assertThatThrownBy(() -> reserve.admit(1 << 20, 256 << 20))
                 .isInstanceOfSatisfying(
                         CommandException.class, e -> assertThat(e.code()).isEqualTo(OUT_OF_DISK_SPACE));
     }
