@@ -27,9 +27,9 @@ copy_licenses() {
   local jar directory id text
   for jar in "$target"/dependency/*.jar; do
     directory=$stage/licenses/$(basename "$jar" .jar)
-    if "$jdk/jar" tf "$jar" | grep -iE '(^|/)(LICEN[CS]E|NOTICE)(\.txt|\.md)?$|/licenses?/.*[^/]$' > "$target/notices"; then
+    if "$jdk/jar" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC tf "$jar" | grep -iE '(^|/)(LICEN[CS]E|NOTICE)(\.txt|\.md)?$|/licenses?/.*[^/]$' > "$target/notices"; then
       mkdir -p "$directory"
-      (cd "$directory" && "$jdk/jar" xf "$jar" "@$target/notices")
+      (cd "$directory" && "$jdk/jar" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC xf "$jar" "@$target/notices")
     fi
   done
   cp "$target/generated-sources/license/THIRD-PARTY.txt" packaging/COPYRIGHTS.txt "$stage/licenses"

@@ -742,6 +742,7 @@ public final class RaftGroup implements ReplicaGroup {
         }
         endLeadership();
         queue.end();
+        CacheEviction.stop(server, groupId);
         try {
             server.close();
         } catch (IOException failed) {

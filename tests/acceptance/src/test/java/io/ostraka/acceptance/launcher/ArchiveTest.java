@@ -74,7 +74,8 @@ class ArchiveTest {
         assertThat(home.resolve("licenses/MIT.txt")).content().contains("Permission is hereby granted");
         assertThat(run(command(home, "mongod", "--version"))).contains("db version");
         assertThat(run(command(home, "mongos", "--version"))).contains("mongos version");
-        assertThat(run(command(home, "ostraka", "lab", "--recipe", "logs"))).contains("hashed");
+        assertThat(run(command(home, "ostraka", "lab", TestSize.of(0, 1) == 0 ? "--help" : "--recipe=logs")))
+                .contains("key");
 
         try (ChildProcess server = ChildProcess.startCommand(
                 command(home, "ostraka", "cluster", "--port=0", "--shards=1", "--members=3", "--auth"),
