@@ -163,11 +163,19 @@ class SimulationTest {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"NONE", "ABORTS_PREPARED"})
+            names = {"NONE", "ABORTS_PREPARED", "FOLLOWS_FROM_A_NEW_TIME"})
     void aMutantIsFound(Mutant mutant) throws IOException {
         Optional<AssertionError> failure = firstFailure(WORLDS_OF_A_MUTANT, mutant, this::write);
         System.out.println(mutant + ": " + lives + " lives, then " + failure.map(Throwable::getMessage));
         assertThat(failure).as("%s lived %s lives", mutant, lives).isPresent();
+    }
+
+    /** This mutant fails in few worlds, so finding it takes minutes. */
+    @Test
+    @Tag("long")
+    void aRareMutantIsFound() throws IOException {
+        Mutant mutant = Mutant.FOLLOWS_FROM_A_NEW_TIME;
+        assertThat(firstFailure(WORLDS_LONG, mutant, this::write)).isPresent();
     }
 
     private Optional<AssertionError> firstFailure(int worlds, Mutant mutant, Life life) throws IOException {
