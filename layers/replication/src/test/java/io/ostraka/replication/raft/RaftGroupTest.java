@@ -154,6 +154,8 @@ class RaftGroupTest {
         List<Node> all = List.of(new Node(1), new Node(2), new Node(3));
         List<RaftMember> members = all.stream().map(Node::member).toList();
         all.forEach(node -> node.create(members));
+        // Ratis ignores the vote of a member whose log is empty, so a failover needs an entry on each.
+        until(() -> all.stream().allMatch(node -> node.state.applied().term() > 0));
         return all;
     }
 
