@@ -47,6 +47,16 @@ public final class BsonDelta {
         return Optional.of(delta.out.toByteArray());
     }
 
+    /** Returns the delta that leaves a document of this size unchanged. */
+    public static byte[] identity(int size) {
+        return ByteBuffer.allocate(4 * Integer.BYTES)
+                .putInt(size)
+                .putInt(0)
+                .putInt(0)
+                .putInt(size)
+                .array();
+    }
+
     public static byte[] apply(byte[] source, byte[] delta) {
         ByteBuffer in = ByteBuffer.wrap(delta);
         byte[] target = new byte[in.getInt()];

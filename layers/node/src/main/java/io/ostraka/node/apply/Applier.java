@@ -39,6 +39,7 @@ final class Applier {
     private final AppliedState before;
     private final VersionedBatch data;
     private final PreparedTracker prepared;
+    private final OplogImages images;
     private final List<Proposal> proposals = new ArrayList<>();
     private final List<Long> times = new ArrayList<>();
     private long lastTime;
@@ -55,6 +56,7 @@ final class Applier {
                 before.catalog(),
                 stored.counters());
         prepared = new PreparedTracker(before.prepared());
+        images = new OplogImages(batch, snapshot);
     }
 
     /**
@@ -130,6 +132,9 @@ final class Applier {
                 case Change.Count count -> data.count(count);
                 case Change.OfCatalog(var inner) -> redefine(inner, visibleTime);
                 case Change.Row row -> oplog.add(row, document(changes, row.after()));
+                case Change.DocumentRow row
+                when row.after() >= 0 && proposal.changes().get(row.after()) instanceof Change.PatchRecord ->
+                    oplog.addPatched(row, (Change.PutRecord) changes.get(row.after()), images);
                 case Change.DocumentRow row -> oplog.add(row, document(changes, row.after()));
                 case Change.EventStep(var step) -> oplog.startStep(step);
                 case Change.TruncateOplog(var below) -> truncateOplog(below);
@@ -175,6 +180,7 @@ final class Applier {
                 MetaRows.oplogFromKey(),
                 ByteBuffer.allocate(Long.BYTES).putLong(below).array());
         CommitIndex.truncate(batch, below);
+        data.count(new Change.Count(Change.OPLOG, new DocumentSum(0, -images.truncate(below), 0), DocumentSum.NONE));
         stored.referenced().truncate(below);
     }
 

@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.OplogRun;
+import io.ostraka.node.change.PostImage;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Family;
 import java.util.NavigableMap;
@@ -38,6 +39,17 @@ final class OplogAppender {
     }
 
     void add(Change.DocumentRow row, Optional<RawDocument> after) {
+        addToRun(row, after.map(PostImage.Whole::new));
+    }
+
+    /** Adds an update that the log carried as a patch. */
+    void addPatched(Change.DocumentRow row, Change.PutRecord after, OplogImages images) {
+        long before = images.addedBytes();
+        addToRun(row, Optional.of(images.encode(after, time, entries)));
+        bytes += images.addedBytes() - before;
+    }
+
+    private void addToRun(Change.DocumentRow row, Optional<PostImage> after) {
         if (run == null || !run.tryAdd(row, after)) {
             endRun();
             run = new OplogRun(term, row, after);

@@ -18,11 +18,16 @@ import org.bson.BsonDateTime;
  * @param number its place within the proposal
  * @param term of the leadership that proposed it
  * @param header what happened
- * @param after the document after an insert or update
+ * @param postImage the document after an insert or update
  * @param before the document before, where the collection keeps pre-images or is being moved
  */
 public record OplogRow(
-        long time, int number, long term, Header header, Optional<RawDocument> after, Optional<RawDocument> before) {
+        long time, int number, long term, Header header, Optional<PostImage> postImage, Optional<RawDocument> before) {
+    /** Returns the document after an insert or update. The entry's snapshot must still be open. */
+    public Optional<RawDocument> after() {
+        return postImage.map(PostImage::document);
+    }
+
     public enum Kind {
         INSERT("i"),
         UPDATE("u"),
@@ -189,7 +194,7 @@ public record OplogRow(
         }
         long term = source.number();
         Header header = Header.of(source.document());
-        return new OplogRow(time, number, term, header, source.optional(), source.optional());
+        return new OplogRow(time, number, term, header, source.optional().map(PostImage.Whole::new), source.optional());
     }
 
     /** Returns the storage key of an entry, or of the run that ends with it. */

@@ -5,6 +5,7 @@ import io.ostraka.core.key.RecordId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -18,18 +19,19 @@ public final class OplogRun {
     static final int MAX_BYTES = 32 << 10;
 
     private static final byte VERSION = 3;
+    private static final byte DELTA = 2;
     private static final int FRAMING_BYTES = 48;
 
     private final RawDocument header;
     private final ProposalSink sink;
 
     /** Starts a run with its first entry and the document that the entry wrote. */
-    public OplogRun(long term, Change.DocumentRow first, Optional<RawDocument> after) {
+    public OplogRun(long term, Change.DocumentRow first, Optional<PostImage> after) {
         header = first.shared();
         sink = new ProposalSink(header.size()
                 + first.key().size()
                 + first.update().map(RawDocument::size).orElse(0)
-                + after.map(RawDocument::size).orElse(0)
+                + (after.orElse(null) instanceof PostImage.Whole(var document) ? document.size() : 0)
                 + FRAMING_BYTES);
         sink.raw(VERSION);
         sink.number(term);
@@ -38,7 +40,7 @@ public final class OplogRun {
     }
 
     /** Adds an entry, or returns false if it must start another run. */
-    public boolean tryAdd(Change.DocumentRow row, Optional<RawDocument> after) {
+    public boolean tryAdd(Change.DocumentRow row, Optional<PostImage> after) {
         if (sink.size() >= MAX_BYTES || !row.shared().equals(header)) {
             return false;
         }
@@ -50,12 +52,18 @@ public final class OplogRun {
         return true;
     }
 
-    private void append(Change.DocumentRow row, Optional<RawDocument> after) {
+    private void append(Change.DocumentRow row, Optional<PostImage> after) {
         sink.bytes(row.id().toByteArray());
         sink.signed(row.statement());
         sink.document(row.key());
         sink.optional(row.update());
-        sink.optional(after);
+        if (after.orElse(null) instanceof PostImage.Delta patched) {
+            sink.raw(DELTA);
+            sink.bytes(patched.imageId());
+            sink.bytes(patched.delta());
+        } else {
+            sink.optional(after.map(PostImage::document));
+        }
         sink.optional(row.before());
     }
 
@@ -72,8 +80,9 @@ public final class OplogRun {
      * Decodes a stored value, which is a run or a single entry.
      *
      * @param last the number in its key, which is that of its last entry
+     * @param images reads a base image by its ID
      */
-    public static List<OplogRow> decode(long time, int last, byte[] stored) {
+    public static List<OplogRow> decode(long time, int last, byte[] stored, UnaryOperator<byte[]> images) {
         if (stored[0] != VERSION) {
             return List.of(OplogRow.decode(time, last, stored));
         }
@@ -83,11 +92,13 @@ public final class OplogRun {
         OplogRow.Header shared = OplogRow.Header.of(source.document());
         List<OplogRow> rows = new ArrayList<>();
         while (source.hasMore()) {
-            rows.add(new OplogRow(time, 0, term, header(shared, source), source.optional(), source.optional()));
+            rows.add(new OplogRow(time, 0, term, header(shared, source), postImage(source, images), source.optional()));
         }
         for (int i = 0; i < rows.size(); i++) {
             OplogRow row = rows.get(i);
-            rows.set(i, new OplogRow(time, last + 1 - rows.size() + i, term, row.header(), row.after(), row.before()));
+            rows.set(
+                    i,
+                    new OplogRow(time, last + 1 - rows.size() + i, term, row.header(), row.postImage(), row.before()));
         }
         return rows;
     }
@@ -107,5 +118,13 @@ public final class OplogRun {
                 shared.preImage(),
                 Optional.empty(),
                 shared.wallMillis());
+    }
+
+    private static Optional<PostImage> postImage(ProposalSource source, UnaryOperator<byte[]> images) {
+        return switch (source.raw()) {
+            case 0 -> Optional.empty();
+            case DELTA -> Optional.of(new PostImage.Delta(source.bytes(), source.bytes(), images));
+            default -> Optional.of(new PostImage.Whole(source.document()));
+        };
     }
 }

@@ -47,7 +47,8 @@
  *
  * <p>A run of document rows in the store, under the key of its last row: version 3, the term, the shared header, then for
  * each row its record id bytes, stmtId as zigzag and document key, and the update, the document after and the document
- * before, each as 0, or 1 and the document.
+ * before, each as 0, or 1 and the document. From data format 6, the document after can be 2, the ID bytes of a base image,
+ * and delta bytes.
  *
  * <p>A reference in the store: version 4, then big-endian the collection's ident (4), the record's number (8) and the
  * document's size (4), then a run of one insert up to its document.

@@ -4,6 +4,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.apply.OplogImages;
 import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.Catalog;
@@ -60,12 +61,14 @@ final class SpaceReclaimer {
     private record Range(Family family, long from, long to, boolean deleted) {
         byte[] key(long bound) {
             return switch (family) {
-                case OPLOG -> OplogRow.key(bound, 0);
+                case OPLOG -> deleted ? OplogRow.key(bound, 0) : OplogImages.key((int) bound);
                 case UNDO -> UndoRecords.start(bound);
                 default -> new RecordStore((int) bound).start();
             };
         }
     }
+
+    private static final Range OPLOG_IMAGES = new Range(Family.OPLOG, 0, -1, false);
 
     private static final class Job {
         final Range range;
@@ -104,6 +107,8 @@ final class SpaceReclaimer {
     private final Map<Integer, Long> oversized = new HashMap<>();
 
     private boolean started;
+    /** The start of the oplog when its base images were last queued for compaction. */
+    private long imagesQueuedAt;
 
     SpaceReclaimer(Engine engine, StateMachine machine, Views views, Clock clock) {
         this.engine = engine;
@@ -133,6 +138,12 @@ final class SpaceReclaimer {
                 if (!finished.contains(range) && isWorthwhile(range, gain)) {
                     add(range);
                 }
+            }
+            if (view.oplogFrom() != imagesQueuedAt
+                    && size(OPLOG_IMAGES) - MIN_BYTES
+                            > (1 + gain) * view.oplogTotals().bytes()) {
+                imagesQueuedAt = view.oplogFrom();
+                add(OPLOG_IMAGES);
             }
             if (!started || diskLow) {
                 started = true;
@@ -171,6 +182,11 @@ final class SpaceReclaimer {
 
     /** Returns the most that compacting a range can keep, once older snapshots have closed. */
     private long liveBytes(Range range) {
+        if (range.equals(OPLOG_IMAGES)) {
+            try (View view = views.open()) {
+                return view.oplogTotals().bytes();
+            }
+        }
         if (range.family() != Family.RECORDS) {
             return range.deleted() ? 0 : Long.MAX_VALUE;
         }
@@ -223,7 +239,7 @@ final class SpaceReclaimer {
         return size >= MIN_BYTES
                 && (range.family() == Family.RECORDS
                         || range.family() == Family.INDEX
-                        || size >= gain * size(new Range(range.family(), range.to(), -1, false)));
+                        || size >= gain * size(new Range(range.family(), range.to(), -1, true)));
     }
 
     private long size(Range range) {

@@ -4,6 +4,7 @@ import io.ostraka.core.check.Check;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.node.apply.OplogImages;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.OplogReader;
@@ -72,6 +73,9 @@ public final class OplogTruncator implements Runnable {
 
     private static final long CHECK_INTERVAL_NANOS = 10_000_000_000L;
 
+    /** Base images are deleted one by one, so a larger excess takes several checks. */
+    private static final long MAX_IMAGE_BYTES = 1L << 30;
+
     private final WriteParts parts;
     private final Supplier<Limits> limits;
     private final LongSupplier neededFrom;
@@ -130,7 +134,7 @@ public final class OplogTruncator implements Runnable {
     }
 
     /** Proposes a truncation if the oplog exceeds its limits. */
-    private void trim() {
+    public void trim() {
         Limits bounds = limits.get();
         long needed = neededFrom.getAsLong();
         long now = parts.clock().wallMillis();
@@ -138,7 +142,8 @@ public final class OplogTruncator implements Runnable {
         long bytes = 0;
         long proposals = 0;
         try (View view = parts.views().open();
-                OplogReader reader = new OplogReader(view, 0, 0)) {
+                OplogReader reader = new OplogReader(view, 0, 0);
+                var images = new OplogImages.Released(view.store())) {
             long excess = view.oplogTotals().bytes() - bounds.bytes();
             if (excess <= 0) {
                 return;
@@ -150,7 +155,11 @@ public final class OplogTruncator implements Runnable {
                     upTo = row.get().time();
                     // The cluster time can be far ahead after a wrong clock, and so can an entry from that clock.
                     boolean young = Math.abs(now - row.get().header().wallMillis()) < bounds.retentionMillis();
-                    if (bytes >= excess || young || Long.compareUnsigned(upTo, needed) >= 0) {
+                    long imageBytes = images.bytesBefore(upTo);
+                    if (bytes + imageBytes >= excess
+                            || imageBytes >= MAX_IMAGE_BYTES
+                            || young
+                            || Long.compareUnsigned(upTo, needed) >= 0) {
                         break;
                     }
                     proposals++;

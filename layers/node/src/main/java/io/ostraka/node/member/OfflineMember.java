@@ -11,6 +11,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.apply.HistoryLimits;
+import io.ostraka.node.apply.OplogImages;
 import io.ostraka.node.apply.RedoRecord;
 import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.catalog.Catalog;
@@ -101,9 +102,10 @@ public final class OfflineMember implements AutoCloseable {
         }
         ChangeList changes = parts().changes();
         try (View view = views.open();
-                OplogReader reader = new OplogReader(view, 0, 0)) {
+                OplogReader reader = new OplogReader(view, 0, 0);
+                var images = new OplogImages.Released(view.store())) {
             long proposals = view.oplogTotals().documents();
-            long bytes = view.oplogTotals().bytes();
+            long bytes = view.oplogTotals().bytes() - images.bytesBefore(-1);
             for (Optional<OplogRow> row = reader.next(); row.isPresent(); row = reader.next()) {
                 proposals -= row.get().number() == 0 ? 1 : 0;
                 bytes -= reader.bytes();

@@ -26,6 +26,7 @@ public final class PreparedRows {
     public static final List<Namespace> ALL = List.of(PREPARED, PARTS, DECIDED, COORDINATORS);
     public static final String LOCKS = "locks";
     public static final String CHANGES = "changes";
+    public static final String PATCHED_BYTES = "patchedBytes";
 
     private PreparedRows() {}
 

@@ -96,8 +96,11 @@ public final class PreparedWriter {
                                 id,
                                 PreparedRows.CHANGES,
                                 ProposalCodec.encode(
-                                        new Proposal(0, transaction.changes().build())),
+                                        new Proposal(0, transaction.changes().logged())),
                                 changes));
+        if (changes.patchedBytes() > 0) {
+            record.put(PreparedRows.PATCHED_BYTES, changes.patchedBytes());
+        }
         coordinator.ifPresent(shard -> record.put("coordinator", shard.name()));
         record.openDocument("written");
         transaction.written().forEach((namespace, uuid) -> record.put(namespace.toString(), new BsonBinary(uuid)));
@@ -157,7 +160,7 @@ public final class PreparedWriter {
                     throw ErrorCode.INVALID_OPTIONS.because(
                             "'commitTimestamp' %s must not be less than the 'prepareTimestamp' %s", time, prepareTime);
                 }
-                changes.again(record.changes());
+                changes.again(record.logged(), record.patchedBytes());
                 new SessionWriter(parts).commit(term, id.lsid(), id.number(), Set.of(), changes);
                 parts.proposer().atLeast(new BsonTimestamp(time.getValue() + 1));
             });

@@ -1,5 +1,6 @@
 package io.ostraka.node.view;
 
+import io.ostraka.node.apply.OplogImages;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.OplogRun;
 import io.ostraka.node.legacy.OplogReference;
@@ -61,7 +62,8 @@ public final class OplogReader implements AutoCloseable {
             }
             bytes = value.length;
             long time = Keys.getLong(key, 0);
-            List<OplogRow> run = OplogRun.decode(time, Keys.getInt(key, Long.BYTES), value);
+            List<OplogRow> run =
+                    OplogRun.decode(time, Keys.getInt(key, Long.BYTES), value, id -> OplogImages.read(store, id));
             if (first && !backwards && time == Keys.getLong(from, 0)) {
                 // The key is that of a run's last entry, so the seek may land before the requested one.
                 run = run.subList(

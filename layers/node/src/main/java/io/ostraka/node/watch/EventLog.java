@@ -109,7 +109,7 @@ final class EventLog implements AutoCloseable {
                         segmentBase + segmentRead++,
                         row.term(),
                         row.header(),
-                        row.after(),
+                        row.postImage(),
                         row.before()),
                 current.step());
     }

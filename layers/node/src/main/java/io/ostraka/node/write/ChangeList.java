@@ -55,6 +55,9 @@ public final class ChangeList {
     private Runnable whenRefused = () -> {};
     private Runnable whenApplied = () -> {};
     private long bytes;
+    /** The {@link #patchedBytes} of the prepared transaction that this list stores or commits. */
+    private long carriedBytes;
+
     private int records;
     private Optional<ProposalCodec.Draft> draft = Optional.empty();
     private int drafted;
@@ -103,8 +106,8 @@ public final class ChangeList {
     }
 
     /** Returns the size with whole documents if the log gets patches instead, and otherwise 0. */
-    long patchedBytes() {
-        return patches.isEmpty() ? 0 : bytes;
+    public long patchedBytes() {
+        return patches.isEmpty() ? carriedBytes : bytes;
     }
 
     /** Throws TransactionTooLarge if a transaction may not modify this many bytes. */
@@ -129,6 +132,7 @@ public final class ChangeList {
     /** Declares that this list stores the changes of another. */
     public void carries(ChangeList other) {
         addsUserData |= other.needsDiskSpace();
+        carriedBytes = other.patchedBytes();
         ofTransaction = true;
     }
 
@@ -204,7 +208,8 @@ public final class ChangeList {
     }
 
     /** Adds what was evaluated before, to an empty list: rows name documents by their place. */
-    public void again(List<Change> evaluated) {
+    public void again(List<Change> evaluated, long patchedBytes) {
+        carriedBytes = patchedBytes;
         Check.that(changes.isEmpty(), "changes that were evaluated before come first");
         ofTransaction = true;
         for (Change each : evaluated) {
@@ -555,6 +560,13 @@ public final class ChangeList {
         return all;
     }
 
+    /** Returns {@link #build} with patches in place of the documents that have one. */
+    public List<Change> logged() {
+        List<Change> all = build();
+        patches.forEach(all::set);
+        return all;
+    }
+
     /** Encodes the changes so far, so that a writer can do it while its previous proposal commits. */
     public void encodeAhead() {
         if (draft.isPresent()) {
@@ -576,8 +588,7 @@ public final class ChangeList {
 
     /** Returns the encoded proposal. */
     public byte[] encode(long reading) {
-        List<Change> all = build();
-        patches.forEach(all::set);
+        List<Change> all = logged();
         Optional<ProposalCodec.Draft> begun = draft;
         draft = Optional.empty();
         byte[] encoded = begun.map(each -> each.finish(reading, all.subList(drafted, all.size())))

@@ -290,7 +290,7 @@ class ReferencedRecordsTest {
             convertedUpTo = view.time();
             for (boolean found = rows.first(); found; found = rows.next()) {
                 byte[] stored = rows.value();
-                List<OplogRow> run = OplogRun.decode(0, 0, stored);
+                List<OplogRow> run = OplogRun.decode(0, 0, stored, id -> OplogImages.read(view.store(), id));
                 OplogRow row = run.getFirst();
                 RecordId id = row.header().recordId().orElseThrow();
                 Optional<CollectionEntry> collection = view.find(row.header().namespace());

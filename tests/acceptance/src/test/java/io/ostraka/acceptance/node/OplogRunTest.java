@@ -8,6 +8,7 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.changestream.ChangeStreamDocument;
 import com.mongodb.client.model.changestream.FullDocumentBeforeChange;
+import io.ostraka.node.apply.OplogImages;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.View;
@@ -68,7 +69,10 @@ class OplogRunTest {
                 }
                 assertThat(all).hasSizeGreaterThan(3 * DOCUMENTS);
                 assertThat(keys).isLessThan(DOCUMENTS / 3);
-                assertThat(bytes).isEqualTo(view.oplogTotals().bytes());
+                try (var images = new OplogImages.Released(view.store())) {
+                    assertThat(bytes + images.bytesBefore(-1))
+                            .isEqualTo(view.oplogTotals().bytes());
+                }
                 for (OplogRow row : all) {
                     try (OplogReader reader = new OplogReader(view, row.time(), row.number())) {
                         assertThat(reader.next()).contains(row);
