@@ -8,6 +8,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.wire.replicaset.RetryPolicy;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.bson.BsonArray;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
@@ -73,7 +75,9 @@ public final class SetIdentity {
     /** Throws NotPrimaryOrSecondary if the replica set is detached. */
     public void checkAttached(Operation operation) {
         if (!isAttached() && (isMisplaced(operation) || !isAttached())) {
-            throw ErrorCode.NOT_PRIMARY_OR_SECONDARY.because("%s", detachedMessage());
+            throw ErrorCode.NOT_PRIMARY_OR_SECONDARY
+                    .because("%s", detachedMessage())
+                    .with(new BsonDocument(RetryPolicy.DETACHED_FIELD, BsonBoolean.TRUE));
         }
     }
 

@@ -23,6 +23,8 @@ final class ForwardedCommand extends DeclaredCommand<Optional<Namespace>> {
         COLLECTION,
         /** The chunks of a collection. No documents move, so the cached routing table remains usable. */
         CHUNKS,
+        /** A shard, whose addresses may change. */
+        SHARD,
         OTHER
     }
 
@@ -39,7 +41,7 @@ final class ForwardedCommand extends DeclaredCommand<Optional<Namespace>> {
 
     private static Optional<Namespace> namespace(Fields fields, Target target) {
         fields.ignoreUnknown();
-        if (target == Target.OTHER) {
+        if (target == Target.SHARD || target == Target.OTHER) {
             return Optional.empty();
         }
         if (fields.ownString().indexOf('.') < 0) {
@@ -61,6 +63,9 @@ final class ForwardedCommand extends DeclaredCommand<Optional<Namespace>> {
                 .or(() -> namespace)
                 .filter(_ -> needs().kind() == CommandRequirements.Kind.WRITE && target == Target.COLLECTION)
                 .ifPresent(services.cache()::forget);
+        if (target == Target.SHARD) {
+            services.shards().refreshIfLoaded(operation);
+        }
         return Forward.reply(reply);
     }
 }

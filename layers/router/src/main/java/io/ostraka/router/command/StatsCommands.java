@@ -78,7 +78,7 @@ final class StatsCommands {
     private RawDocument metadata(Operation operation) {
         Set<BsonValue> errors = new LinkedHashSet<>();
         RawDocument command = Forward.of(operation).build();
-        List<ShardRequest> requests = services.shards().known(operation).stream()
+        List<ShardRequest> requests = services.shards().all(operation).stream()
                 .map(shard -> ShardRequest.read(shard, command))
                 .toList();
         for (RawDocument reply : services.gather().replies(operation.database(), requests, operation)) {

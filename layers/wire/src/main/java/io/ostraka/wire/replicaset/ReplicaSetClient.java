@@ -148,9 +148,7 @@ public final class ReplicaSetClient {
                 }
             }
             if (clock.nanos() - searchStart >= policy.timeout(errors).toNanos()) {
-                throw policy != RetryPolicy.INTERNAL && RetryPolicy.isNotPrimary(errors.getLast())
-                        ? noPrimary()
-                        : policy.report(errors.getLast(), name);
+                throw timeoutError(policy, errors);
             }
             operation.checkAlive();
             discover(operation);
@@ -179,6 +177,20 @@ public final class ReplicaSetClient {
             });
         }
         return known;
+    }
+
+    private CommandException timeoutError(RetryPolicy policy, List<CommandException> errors) {
+        CommandException last = errors.getLast();
+        if (policy == RetryPolicy.INTERNAL) {
+            return last;
+        }
+        return errors.stream()
+                .filter(RetryPolicy::isDetached)
+                .findFirst()
+                .map(error -> HOST_UNREACHABLE
+                        .because("%s", String.valueOf(error.getMessage()))
+                        .with(error.extra()))
+                .orElseGet(() -> RetryPolicy.isNotPrimary(last) ? noPrimary() : policy.report(last, name));
     }
 
     private CommandException noPrimary() {

@@ -18,6 +18,9 @@ public enum RetryPolicy {
     /** An idempotent command of a coordinator or migration. These have their own recovery, so it waits only for an election. */
     INTERNAL;
 
+    /** Marks the error reply of a detached replica set. */
+    public static final String DETACHED_FIELD = "detached";
+
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(15);
 
     /** Long enough for a process to restart. After it, reads with {@code allowPartialResults} skip the shard. */
@@ -46,7 +49,9 @@ public enum RetryPolicy {
                     ? ELECTION_TIMEOUT
                     : Duration.ZERO;
         }
-        return errors.stream().allMatch(ClusterClient::wasRefused) ? ALL_DOWN_TIMEOUT : ELECTION_TIMEOUT;
+        return errors.stream().allMatch(error -> ClusterClient.wasRefused(error) || isDetached(error))
+                ? ALL_DOWN_TIMEOUT
+                : ELECTION_TIMEOUT;
     }
 
     /**
@@ -66,6 +71,11 @@ public enum RetryPolicy {
             reported = reported.labelled(label);
         }
         return reported;
+    }
+
+    /** Whether a replica set rejects cluster requests until an operator rejoins it, so that no election can help. */
+    public static boolean isDetached(CommandException error) {
+        return error.extra().containsKey(DETACHED_FIELD);
     }
 
     static boolean isNotPrimary(CommandException error) {
