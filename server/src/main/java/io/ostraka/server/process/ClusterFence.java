@@ -21,6 +21,10 @@ final class ClusterFence {
     /** The commands with which the config servers inspect and attach a replica set. */
     private static final Set<String> OPEN = Set.of("ping", "shardingState", "rejoinCluster");
 
+    /** The commands that read a shard's data without a version, and would report a lost shard as an empty one. */
+    private static final Set<String> UNVERSIONED_READS =
+            Set.of("backupCheckpoint", "backupLease", "dbStats", "listDatabases");
+
     private static final Set<String> BETWEEN_MEMBERS = Set.of(
             MemberRequests.RaftRequest.NAME,
             MemberRequests.JoinSetRequest.NAME,
@@ -66,12 +70,13 @@ final class ClusterFence {
                 });
     }
 
-    private void check(Operation operation) {
+    private void check(String command, Operation operation) {
         if (kind != MemberProcess.Kind.ALONE) {
             set.identity().checkAttached(operation);
         }
         boolean routed = operation.options().shardVersion().isPresent()
-                || operation.options().databaseVersion().isPresent();
+                || operation.options().databaseVersion().isPresent()
+                || (kind == MemberProcess.Kind.SHARD && UNVERSIONED_READS.contains(command));
         if (routed && kind != MemberProcess.Kind.CONFIG && !hasShardIdentity.getAsBoolean()) {
             if (set.group().leadership().isEmpty()) {
                 throw set.notPrimary();
@@ -89,7 +94,7 @@ final class ClusterFence {
         @Override
         public RawDocument run(R request, Operation operation) {
             if (operation.client().ofCluster()) {
-                fence.check(operation);
+                fence.check(inner.name(), operation);
             }
             return inner.run(request, operation);
         }

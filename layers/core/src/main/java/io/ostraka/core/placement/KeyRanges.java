@@ -3,6 +3,7 @@ package io.ostraka.core.placement;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.zip.CRC32C;
 
 /**
  * A set of keys as sorted ranges that neither overlap nor touch.
@@ -117,6 +118,16 @@ public final class KeyRanges {
             }
         }
         return high;
+    }
+
+    /** Returns a checksum with which two processes can compare their ranges. */
+    public long checksum() {
+        CRC32C checksum = new CRC32C();
+        for (KeyRange range : ranges) {
+            checksum.update(range.min());
+            checksum.update(range.max());
+        }
+        return checksum.getValue();
     }
 
     @Override

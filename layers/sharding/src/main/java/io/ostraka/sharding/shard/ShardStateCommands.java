@@ -21,6 +21,7 @@ import io.ostraka.node.view.Views;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.consistency.LocalCollection;
 import io.ostraka.sharding.protocol.MembershipRequests.LocalCatalogRequest;
+import io.ostraka.sharding.state.MigrationRecipientState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,6 +31,8 @@ import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonNull;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
@@ -133,12 +136,32 @@ public final class ShardStateCommands {
                         .filter(owned -> !owned.isPrepared())
                         .ifPresent(owned -> versions.put(entry.namespace().toString(), version(owned)));
             }
+            if (operation.client().ofCluster()) {
+                reply.append("ownedRanges", ownedRanges(view));
+            }
         }
         return reply.append("configServer", new BsonString(mine.get().configConnectionString()))
                 .append("shardName", new BsonString(mine.get().shard().name()))
                 .append("shardHost", new BsonString(set.connectionString()))
                 .append("clusterId", new BsonObjectId(mine.get().clusterId()))
                 .append("versions", versions);
+    }
+
+    /** Maps each tracked collection's UUID to the checksum of its owned ranges, or to null while they are changing. */
+    private static BsonDocument ownedRanges(View view) {
+        BsonDocument checksums = new BsonDocument();
+        for (CollectionEntry entry : view.catalog().all()) {
+            entry.ownership()
+                    .ifPresent(owned -> checksums.put(
+                            entry.uuid().toString(),
+                            owned.blocked().isEmpty()
+                                    ? new BsonInt64(owned.owned().checksum())
+                                    : BsonNull.VALUE));
+        }
+        StoredRows.all(view, MoveRows.RECEIPTS).stream()
+                .filter(row -> MigrationRecipientState.of(row) == MigrationRecipientState.DRAINED)
+                .forEach(row -> checksums.put(MoveRows.uuid(row).toString(), BsonNull.VALUE));
+        return checksums;
     }
 
     private static BsonDocument version(Ownership owned) {

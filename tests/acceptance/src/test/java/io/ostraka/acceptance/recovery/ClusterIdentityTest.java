@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,7 +88,6 @@ class ClusterIdentityTest {
 
         shard.forEach(Node::close);
         addShard(recovered, "");
-        startRouter(config.getFirst());
         assertThat(data(client).countDocuments()).isEqualTo(100);
 
         Node returned = members.restart(shard.get(0));
@@ -126,6 +126,12 @@ class ClusterIdentityTest {
         Node empty = members.restart(original);
         ReplicaSets.initiate(empty.client(), empty.address());
         assertThatThrownBy(() -> data(client).countDocuments()).hasMessageContaining("does not have a shard's data");
+        for (String command : List.of(
+                "{listDatabases: 1}",
+                "{backupLease: BinData(4, 'AAAAAAAAQACAAAAAAAAAAQ=='), shard: 'rs', seconds: 60, maxBytes: 100000000}")) {
+            assertThatThrownBy(() -> client.getDatabase("admin").runCommand(BsonDocument.parse(command)))
+                    .hasMessageContaining("does not have a shard's data");
+        }
         assertThatThrownBy(() -> addShard(empty, "")).hasMessageContaining("force: true");
 
         addShard(empty, ", force: true");
@@ -158,9 +164,29 @@ class ClusterIdentityTest {
         Node original = shard.getFirst();
         Path image = LocalMembers.crashImage(original.process(), root.resolve("copy"));
         original.close();
-        addShard(members.start(Kind.SHARD, image), "");
+        Node successor = members.start(Kind.SHARD, image);
+        addShard(successor, "");
         Node returned = members.restart(original);
+        data(client).insertMany(documents(100, 101, 1));
+        assertThat(data(successor.client()).countDocuments()).isEqualTo(101);
         assertThatThrownBy(() -> addShard(returned, "")).hasMessageContaining("still has a primary");
+    }
+
+    @Test
+    void aShardThatMissedAPlacementChangeRejoinsOnlyByForce() {
+        start(1, 1);
+        Node original = shard.getFirst();
+        Path image = LocalMembers.crashImage(original.process(), root.resolve("copy"));
+        new Admin(client).run("{shardCollection: 'd.c', key: {_id: 1}}");
+        new Admin(client).run("{split: 'd.c', middle: {_id: 50}}");
+        original.close();
+        try (Node current = members.start(Kind.SHARD, original.directory())) {
+            addShard(current, "");
+        }
+        Node stale = members.start(Kind.SHARD, image);
+        assertThatThrownBy(() -> addShard(stale, "")).hasMessageContaining("placement change of d.c");
+        addShard(stale, ", force: true");
+        assertThat(data(client).countDocuments()).isEqualTo(100);
     }
 
     @Test
@@ -172,6 +198,9 @@ class ClusterIdentityTest {
         Node stale = members.start(Kind.CONFIG, image);
         assertThatThrownBy(() -> stale.admin().run("{rejoinCluster: 1}"))
                 .hasMessageContaining("newer placement of d.c");
+        startRouter(stale);
+        assertThatThrownBy(() -> new Admin(client).run("{listShards: 1}")).hasMessageContaining("rejoinCluster");
         stale.admin().run("{rejoinCluster: 1, force: true}");
+        new Admin(client).run("{listShards: 1}");
     }
 }

@@ -165,7 +165,7 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
         }
         for (String host : detached) {
             try {
-                binding.attach(host, request.set, request.name, operation);
+                binding.attach(host, request.set, request.name, request.authority, operation);
                 return hello(new Request(request.set, List.of(host), request.name, Authority.REPORT), operation);
             } catch (CommandException e) {
                 if (e.code() != ErrorCode.NOT_WRITABLE_PRIMARY) {

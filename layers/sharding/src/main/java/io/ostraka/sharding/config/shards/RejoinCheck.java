@@ -4,18 +4,22 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.KeyRanges;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.ClusterCatalog;
+import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.Map;
+import java.util.Optional;
 import org.bson.BsonDocument;
+import org.bson.BsonInt64;
 import org.jspecify.annotations.NullMarked;
 
-/** Finds out whether recovered config servers have missed a placement change that a shard has applied. */
+/** Finds out whether a recovered shard or config server has missed a placement change. */
 @NullMarked
 public final class RejoinCheck {
     private static final long TIMEOUT_MILLIS = 5_000;
@@ -35,6 +39,24 @@ public final class RejoinCheck {
                                 shard.id(), namespace);
                     }
                 });
+            }
+        }
+    }
+
+    /** Throws IllegalOperation if a {@code shardingState} reply shows other owned ranges than the catalog. */
+    static void checkShard(ClusterCatalog catalog, ShardId shard, BsonDocument state) {
+        if (!(state.get("ownedRanges") instanceof BsonDocument checksums)) {
+            return; // An earlier release does not report them.
+        }
+        BsonInt64 none = new BsonInt64(KeyRanges.NONE.checksum());
+        for (CollectionRow collection : catalog.collections(Optional.empty())) {
+            if (checksums.get(collection.uuid().toString(), none) instanceof BsonInt64 reported
+                    && catalog.table(collection.namespace())
+                            .filter(table -> table.rangesOf(shard).checksum() != reported.getValue())
+                            .isPresent()) {
+                throw ErrorCode.ILLEGAL_OPERATION.because(
+                        "Cannot replace shard '%s': this copy missed a migration or other placement change of %s, so documents may be lost. Recover from a more recent member, or add force: true to addShard; see docs/operations/recovery.md.",
+                        shard, collection.namespace());
             }
         }
     }

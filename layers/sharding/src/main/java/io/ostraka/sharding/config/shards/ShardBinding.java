@@ -24,7 +24,7 @@ record ShardBinding(ConfigServices services, Supplier<ObjectId> clusterId) {
         REPORT,
         /** An operator has run {@code addShard}. */
         OPERATOR,
-        /** An operator accepts a replica set without the shard's data. */
+        /** An operator accepts a replica set that lacks some or all of the shard's data. */
         FORCE
     }
 
@@ -55,11 +55,15 @@ record ShardBinding(ConfigServices services, Supplier<ObjectId> clusterId) {
                     primary, known.id());
         }
         probe().checkAbandoned(known.set(), known.hosts(), hosts, operation);
+        if (authority == Authority.OPERATOR && claimed.configVersion() < known.configVersion()) {
+            RejoinCheck.checkShard(
+                    services.catalog(), known.id(), call(primary, "shardingState", operation.deadline()));
+        }
         return claimed;
     }
 
     /** Attaches a detached replica set, after checking that {@code addShard} would accept it under these names. */
-    void attach(String host, String set, Optional<String> name, Operation operation) {
+    void attach(String host, String set, Optional<String> name, Authority authority, Operation operation) {
         BsonDocument state = call(host, "shardingState", operation.deadline());
         if (state.containsKey("clusterId")) {
             String shard = state.getString("shardName").getValue();
@@ -76,7 +80,12 @@ record ShardBinding(ConfigServices services, Supplier<ObjectId> clusterId) {
             }
             services.catalog().shards().stream()
                     .filter(row -> row.id().name().equals(shard))
-                    .forEach(row -> probe().checkAbandoned(row.set(), row.hosts(), List.of(host), operation));
+                    .forEach(row -> {
+                        probe().checkAbandoned(row.set(), row.hosts(), List.of(host), operation);
+                        if (authority != Authority.FORCE) {
+                            RejoinCheck.checkShard(services.catalog(), row.id(), state);
+                        }
+                    });
         }
         var _ = call(host, "rejoinCluster", operation.deadline());
     }
