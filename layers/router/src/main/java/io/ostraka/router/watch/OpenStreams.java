@@ -54,6 +54,10 @@ public final class OpenStreams {
             Optional<BiFunction<RawDocument, Operation, List<RawDocument>>> finish,
             Operation operation) {
         var _ = services.gather().times().afterClient(operation);
+        if (watched.start().isEmpty()) {
+            // After a fast clock, completed writes can have later times than this router knows.
+            services.gather().times().fetchClusterTime();
+        }
         Optional<BsonTimestamp> now = watched.start().isPresent() ? Optional.empty() : Optional.of(services.now(0));
         ResumeToken start = watched.start()
                 .orElseGet(() -> ResumeToken.highWater(now.orElseThrow().getValue()));

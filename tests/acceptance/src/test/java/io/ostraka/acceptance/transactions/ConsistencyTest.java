@@ -95,6 +95,18 @@ class ConsistencyTest {
         new StreamPrefix(this::run, "things").check(start, 1);
     }
 
+    @Test
+    void aNewStreamOmitsEarlierWritesOfAShardWithAFastClock() {
+        MongoCollection<Document> writer =
+                cluster.client("router0").getDatabase(data.database().getName()).getCollection("things");
+        cluster.skew("shard1", Duration.ofMinutes(10));
+        writer.insertOne(document(100, 11));
+        try (var stream = cluster.client("router1").watch().cursor()) {
+            writer.insertOne(document(101, 11));
+            assertThat(stream.next().getFullDocument()).isEqualTo(document(101, 11));
+        }
+    }
+
     private void withholdDecisions(String mode) {
         for (String shard : List.of("shard0", "shard2")) {
             new Admin(cluster.client(shard))
