@@ -3,9 +3,14 @@ package io.ostraka.acceptance.transactions;
 import static io.ostraka.acceptance.support.Templates.format;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Aggregates;
 import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.UpdateOptions;
+import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.histories.Bank;
 import io.ostraka.acceptance.histories.Chunks;
 import io.ostraka.acceptance.histories.ListAppend;
@@ -16,6 +21,7 @@ import io.ostraka.acceptance.reference.Server;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.TestSize;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -135,7 +141,35 @@ class CommitCrashTest {
         BsonTimestamp start = data.admin("{ping: 1}").get("operationTime", BsonTimestamp.class);
         crash(data, Step.ONE_PREPARED, 0);
         crash(data, Step.DECIDED, 0);
+        writeByPredicateDuringCommits(data.database().getName());
         new StreamPrefix(command -> data.database().runCommand(command, BsonDocument.class), "things").check(start, 1);
+    }
+
+    /** Once one part of a transaction is visible, an update, upsert or delete must find its other part. */
+    private void writeByPredicateDuringCommits(String database) {
+        try (MongoClient client = MongoClients.create(
+                        "mongodb://" + address(ROUTER) + "," + address(ROUTER + 1) + "/?localThresholdMS=10000");
+                ClientSession session = client.startSession()) {
+            MongoCollection<Document> things = client.getDatabase(database).getCollection("things");
+            for (int order = 0; order < TestSize.of(6, 90); order++) {
+                Document first = new Document("k", 1).append("order", order);
+                Document second = new Document("k", 21).append("order", order);
+                CompletableFuture<?> commit = CompletableFuture.supplyAsync(
+                        () -> session.withTransaction(
+                                () -> things.insertMany(session, List.of(new Document(first), new Document(second)))),
+                        Thread::startVirtualThread);
+                while (things.find(first).first() == null && !commit.isDone()) {
+                    Thread.onSpinWait();
+                }
+                long matched = order % 3 == 0
+                        ? things.deleteOne(second).getDeletedCount()
+                        : things.updateOne(
+                                        second, Updates.set("paid", true), new UpdateOptions().upsert(order % 3 == 1))
+                                .getMatchedCount();
+                commit.join();
+                assertThat(matched).as("order %d", order).isOne();
+            }
+        }
     }
 
     @Test
