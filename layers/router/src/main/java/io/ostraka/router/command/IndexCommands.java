@@ -114,7 +114,7 @@ final class IndexCommands {
         return present(request.database(), request.collection(), operation);
     }
 
-    private RawDocument drop(DropIndexesRequest request, Operation operation) {
+    RawDocument drop(DropIndexesRequest request, Operation operation) {
         return present(request.database(), request.collection(), operation);
     }
 

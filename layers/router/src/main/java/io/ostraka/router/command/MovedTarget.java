@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.OUT_CANNOT_BE_CAPPED;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.catalog.CreateIndexesRequest;
 import io.ostraka.command.request.catalog.CreateRequest;
+import io.ostraka.command.request.catalog.DropIndexesRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -62,6 +63,16 @@ final class MovedTarget {
         RawDocument unused = collections.create(
                 CreateRequest.parse(new Fields("create", fresh.database(), made, Map.of())),
                 OutputOnCluster.part("create", fresh.database(), made, operation));
+        if (create.containsKey("timeseries")) {
+            // A new time series has a default index, which the target may have dropped or changed.
+            RawDocument body = new RawBuilder()
+                    .put("dropIndexes", fresh.collection())
+                    .put("index", "*")
+                    .build();
+            var _ = indexes.drop(
+                    new DropIndexesRequest(fresh.database(), fresh.collection(), new DropIndexesRequest.Which.All()),
+                    OutputOnCluster.part("dropIndexes", fresh.database(), body, operation));
+        }
         if (!own.isEmpty()) {
             RawDocument body = RawDocument.of(
                     new BsonDocument("createIndexes", new BsonString(fresh.collection())).append("indexes", own));

@@ -62,6 +62,23 @@ class OutReplacesTest {
         database.drop();
     }
 
+    @Test
+    void aMovedTimeSeriesDoesNotRegainItsDefaultIndex(SharedCluster shared) {
+        MongoDatabase database = shared.client().getDatabase("out_series_index");
+        database.runCommand(Document.parse("{create: 'target', timeseries: {timeField: 't', metaField: 'm'}}"));
+        MongoCollection<Document> target = database.getCollection("target");
+        target.dropIndex("m_1_t_1");
+        target.createIndex(new Document("v", 1));
+        moveAway(shared.client(), database.getName(), "target");
+        database.aggregate(
+                        List.of(Document.parse("{$documents: [{t: '$$NOW', m: 1}]}"), new Document("$out", "target")))
+                .toCollection();
+        assertThat(target.countDocuments()).isOne();
+        assertThat(target.listIndexes().map(index -> index.getString("name")).into(new ArrayList<>()))
+                .containsExactly("v_1");
+        database.drop();
+    }
+
     private static void moveAway(MongoClient client, String database, String collection) {
         String primary = client.getDatabase("config")
                 .getCollection("databases")
