@@ -2,6 +2,7 @@ package io.ostraka.core.operation;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.NamespaceKind;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record Effect(String type, String namespace, String subject) {
     public static final String AUTH_MUTATION = "directAuthMutation";
-    static final String CONFIG_MUTATION = "directConfigMutation";
+    public static final String CONFIG_MUTATION = "directConfigMutation";
 
     private static final int MAX_SUBJECT_LENGTH = 1_100;
 
@@ -24,12 +25,16 @@ public record Effect(String type, String namespace, String subject) {
         subject = subject.substring(0, Math.min(subject.length(), MAX_SUBJECT_LENGTH));
     }
 
-    /** Returns the effect of writing a document, if its collection holds users, roles or sharding settings. */
+    /** Returns the effect of writing a document, if its collection holds users, roles or sharding metadata. */
     public static Optional<Effect> ofWrite(Namespace namespace, RawDocument document) {
         String name = namespace.collection();
         boolean auth =
                 namespace.database().equals("admin") && (name.equals("system.users") || name.equals("system.roles"));
-        boolean config = namespace.database().equals("config") && (name.equals("settings") || name.equals("tags"));
+        boolean config = switch (NamespaceKind.of(namespace)) {
+            case SHARDING, IDENTITY -> true;
+            case SETTINGS -> name.equals("settings") || name.equals("tags");
+            default -> false;
+        };
         return auth || config
                 ? Optional.of(new Effect(
                         auth ? AUTH_MUTATION : CONFIG_MUTATION,

@@ -10,6 +10,7 @@ import io.ostraka.command.request.write.InsertRequest;
 import io.ostraka.command.request.write.UpdateRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Effect;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.NamespaceKind;
@@ -140,6 +141,7 @@ final class ConfigWrites {
             switches.put(id.asString().getValue(), changed);
         });
         switches.forEach((namespace, changed) -> {
+            operation.writes().effects().add(new Effect(Effect.CONFIG_MUTATION, "config.collections", namespace));
             BsonDocument unused = services.config()
                     .ask( // asked twice, it is set once
                             new SwitchCollectionRequest(Namespace.parse(namespace), changed).toBson(), operation);

@@ -4,6 +4,8 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.Secrets;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Client;
@@ -35,6 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class AuditLog {
     private static final Logger LOG = LoggerFactory.getLogger("ACCESS");
     private static final int MAX_ARGUMENT_BYTES = 16 << 10;
+    private static final int MAX_ARGUMENTS = 24;
     private static final Set<String> DATA_WRITES = Set.of("insert", "update", "delete", "findAndModify", "bulkWrite");
     private static final Set<String> CONTROLS = Set.of(
             "balancerStart",
@@ -109,14 +112,28 @@ public final class AuditLog {
     /** Records a command that {@link #covers} selects, with its error code or 0. */
     public void command(String name, Fields fields, Client client, int result) {
         BsonDocument details = describe(name, fields);
-        if (!DATA_WRITES.contains(name)
-                && !name.equals("applyOps")
-                && fields.body().size() <= MAX_ARGUMENT_BYTES) {
-            BsonDocument arguments = Secrets.redact(name, fields.body()).toBson();
-            arguments.keySet().removeIf(Fields::isGeneric);
-            details.put("args", arguments);
+        if (!DATA_WRITES.contains(name) && !name.equals("applyOps")) {
+            addArguments(details, Secrets.redact(name, fields.body()), result == 0);
         }
         record(TYPES.getOrDefault(name, name), client, details, result);
+    }
+
+    /** Limits each argument separately, so that a large one cannot hide the others. Successful grants are kept whole. */
+    private static void addArguments(BsonDocument details, RawDocument request, boolean succeeded) {
+        BsonDocument arguments = new BsonDocument();
+        for (RawCursor field = request.cursor(); field.next(); ) {
+            if (Fields.isGeneric(field.name())) {
+                continue;
+            }
+            boolean fits =
+                    arguments.size() < MAX_ARGUMENTS && field.nameLength() + field.valueSize() <= MAX_ARGUMENT_BYTES;
+            if (fits || (succeeded && (field.nameEquals("roles") || field.nameEquals("privileges")))) {
+                arguments.putIfAbsent(field.name(), field.value());
+            } else {
+                details.put("truncated", BsonBoolean.TRUE);
+            }
+        }
+        details.put("args", arguments);
     }
 
     public void denial(String name, Fields fields, Client client) {

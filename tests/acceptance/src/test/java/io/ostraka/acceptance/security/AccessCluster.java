@@ -32,6 +32,7 @@ final class AccessCluster implements AutoCloseable {
     static final String PASSWORD = "correct horse";
 
     final String member;
+    final String configServer;
     final String router;
     final String otherRouter;
     final Path auditLog;
@@ -43,7 +44,9 @@ final class AccessCluster implements AutoCloseable {
         this.directory = directory;
         auditLog = directory.resolve("audit.json");
         member = start(MemberProcess.Kind.ALONE, "rs0").address();
-        String config = start(MemberProcess.Kind.CONFIG, "config").connectionString();
+        MemberProcess configProcess = start(MemberProcess.Kind.CONFIG, "config");
+        configServer = configProcess.address();
+        String config = configProcess.connectionString();
         router = startRouter(config);
         otherRouter = startRouter(config);
         List.of(member, router).forEach(AccessCluster::createRoot);

@@ -280,6 +280,36 @@ class VisibilityTest {
         }
     }
 
+    @Test
+    void theAuditLogRecordsWritesToShardingMetadata() throws IOException {
+        MongoClient root = cluster.client(cluster.configServer, "root");
+        assertThat(events(
+                        new Server(cluster.configServer, root, root),
+                        "{update: 'shards', updates: [{q: {_id: 'shard0'}, u: {$set: {tags: ['z']}}}], $db: 'config'}"))
+                .containsExactly("directConfigMutation config.shards shard0");
+        assertThat(
+                        events(
+                                SERVERS.getLast(),
+                                "{update: 'collections', updates: [{q: {_id: 'd.rows'}, u: {$set: {noBalance: true}}}], $db: 'config'}"))
+                .containsExactly("directConfigMutation config.collections d.rows");
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void largeArgumentsDoNotHideAGrantFromTheAuditLog(Server server) throws IOException {
+        createUser(server.root, "padded", "[]");
+        String text = "'" + "x".repeat(20_000) + "'";
+        run(
+                server.root,
+                "{updateUser: 'padded', customData: {a: " + text + "}, comment: " + text
+                        + ", roles: ['backup'], $db: 'admin'}");
+        assertThat(Files.readAllLines(cluster.auditLog))
+                .filteredOn(line -> line.contains("updateUser") && line.contains("admin.padded"))
+                .isNotEmpty()
+                .allSatisfy(
+                        line -> assertThat(line).contains("backup", "truncated").doesNotContain("xxxx"));
+    }
+
     /** Runs a command, and returns the events that the client's own server recorded for it. */
     private static List<String> events(Server server, String command) throws IOException {
         String remote = run(server.root, "{whatsmyuri: 1}").getString("you");
