@@ -76,6 +76,11 @@ public final class DeleteCommand extends DeclaredCommand<DeleteRequest> {
                 (index, recorded) -> one(namespace, request.statements().get(index), variables, recorded, operation),
                 new StatementRunner.Together() {
                     @Override
+                    public int size(int index) {
+                        return request.statements().get(index).raw().size();
+                    }
+
+                    @Override
                     public Optional<Editor.One> one(int index) {
                         DeleteRequest.Statement statement = request.statements().get(index);
                         return statement.multi() || statement.within().isPresent()

@@ -33,11 +33,17 @@ final class StatementRunner {
         /** Returns empty for a statement that must run alone. */
         Optional<Editor.One> one(int index);
 
+        /** The encoded size of a statement. */
+        int size(int index);
+
         /** See {@link Editor#together}. */
         List<EditOutcome> run(List<Editor.One> statements, StatementRecorder recorded);
     }
 
     private static final int TOGETHER_MAX = 1_000;
+
+    /** Statements that run together are parsed at once, but a request reserves memory only for its largest. */
+    private static final int TOGETHER_BYTES_MAX = 512 << 10;
 
     private final Function<EditOutcome, RawDocument> result;
     private final Operation operation;
@@ -88,8 +94,8 @@ final class StatementRunner {
         int most = operation.isInTransaction() ? 0 : TOGETHER_MAX;
         for (int i = 0; i < count; i++) {
             try {
-                if (most > 1 && i + 1 < count) {
-                    int end = Math.min(count, i + most);
+                int end = groupEnd(i, Math.min(count, i + most), together);
+                if (end > i + 1) {
                     List<EditOutcome> outcomes = together(session, i, end, together);
                     for (EditOutcome outcome : outcomes) {
                         add(i++, result.apply(outcome));
@@ -122,6 +128,17 @@ final class StatementRunner {
             }
         }
         return errors.isEmpty();
+    }
+
+    private static int groupEnd(int from, int limit, Together together) {
+        long bytes = together.size(from);
+        for (int end = from + 1; end < limit; end++) {
+            bytes += together.size(end);
+            if (bytes > TOGETHER_BYTES_MAX) {
+                return end;
+            }
+        }
+        return limit;
     }
 
     private List<EditOutcome> together(HeldSession session, int from, int end, Together together) {

@@ -83,6 +83,11 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
                         namespace, request.statements().get(index), request.bypass(), variables, recorded, operation),
                 new StatementRunner.Together() {
                     @Override
+                    public int size(int index) {
+                        return request.statements().get(index).raw().size();
+                    }
+
+                    @Override
                     public Optional<Editor.One> one(int index) {
                         return together(
                                 namespace, request.statements().get(index), request.bypass(), variables, operation);
