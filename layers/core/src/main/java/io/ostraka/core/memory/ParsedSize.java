@@ -3,6 +3,7 @@ package io.ostraka.core.memory;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import java.util.List;
+import org.bson.BsonType;
 import org.jspecify.annotations.NullMarked;
 
 /** Estimates the heap that BSON takes once it is decoded, parsed and planned, without decoding it. */
@@ -20,6 +21,9 @@ public final class ParsedSize {
 
     /** A query exists as decoded values, as a syntax tree and as a plan. */
     private static final int QUERY_COPIES = 3;
+
+    private static final List<String> DATA_OPERATORS =
+            List.of("$literal", "$const", "$documents", "$in", "$nin", "$eq", "$ne");
 
     private ParsedSize() {}
 
@@ -65,6 +69,7 @@ public final class ParsedSize {
         long size = element.valueSize();
         boolean query = copies >= QUERY_COPIES;
         return own
+                - (query && takesData(element) ? sharedDocuments(element) : 0)
                 + switch (element.type()) {
                     // Each enclosing stage keeps its own copy of a nested pipeline.
                     case DOCUMENT ->
@@ -80,6 +85,43 @@ public final class ParsedSize {
                     case JAVASCRIPT_WITH_SCOPE -> copies * size * SPLIT_FACTOR;
                     default -> copies * size;
                 };
+    }
+
+    private static boolean takesData(RawCursor operator) {
+        return (operator.isArray() || operator.isDocument())
+                && isOperator(operator)
+                && DATA_OPERATORS.stream().anyMatch(operator::nameEquals);
+    }
+
+    private static boolean isOperator(RawCursor field) {
+        return field.array()[field.nameOffset()] == '$';
+    }
+
+    /** Estimates one copy of an operand's constant documents, which the syntax tree shares with the decoded request. */
+    private static long sharedDocuments(RawCursor operand) {
+        if (!operand.isArray()) {
+            return operand.isDocument() && isData(operand) ? element(operand, true, 1) : 0;
+        }
+        long total = 0;
+        for (RawCursor item = operand.document().cursor(); item.next(); ) {
+            total += sharedDocuments(item);
+        }
+        return total;
+    }
+
+    /** Whether a value has no operator, path or variable at any depth. */
+    private static boolean isData(RawCursor value) {
+        if (!value.isDocument() && !value.isArray()) {
+            return value.type() != BsonType.STRING || value.array()[value.valueOffset() + Integer.BYTES] != '$';
+        }
+        for (RawCursor field = value.document().cursor(); field.next(); ) {
+            if (isOperator(field)
+                    || pathParts(field.array(), field.nameOffset(), field.nameLength()) > 0
+                    || !isData(field)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Each boundary of a {@code $bucket} becomes a branch with two copies of {@code groupBy}. */

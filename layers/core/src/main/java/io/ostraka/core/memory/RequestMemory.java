@@ -3,6 +3,7 @@ package io.ostraka.core.memory;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.time.Clock;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -22,6 +23,7 @@ public final class RequestMemory implements AutoCloseable {
     public static final long WAIT_TIMEOUT_NANOS = 60_000_000_000L;
 
     private static final ScopedValue<RequestMemory> CURRENT = ScopedValue.newInstance();
+    private static final ScopedValue<AtomicLong> DECODED = ScopedValue.newInstance();
     private static final RequestMemory UNCHARGED = closedInstance();
 
     private final MemoryBudget.Reservation documents;
@@ -75,12 +77,26 @@ public final class RequestMemory implements AutoCloseable {
 
     /** Waits for room for decoded values, then runs a computation that must not wait for other requests. */
     public <T> T withDecoded(long bytes, Supplier<T> computation) {
+        if (DECODED.isBound()) {
+            return computation.get(); // A second reservation could wait for the first, which covers the same document.
+        }
         try (MemoryBudget.Reservation decoded = budget.open(MemoryBudget.Use.DECODED)) {
             if (!closed && !decoded.growTo(bytes, clock, WAIT_TIMEOUT_NANOS, interruption)) {
                 throw exhausted("build a decoded document", bytes);
             }
-            return computation.get();
+            return ScopedValue.where(DECODED, new AtomicLong(decoded.bytes())).call(computation::get);
         }
+    }
+
+    /**
+     * Takes up to this many of the bytes that {@link #withDecoded} holds for the running computation, so that its operators
+     * do not reserve them again. A negative amount gives bytes back. Returns the amount taken.
+     */
+    public static long borrowDecoded(long bytes) {
+        if (!DECODED.isBound()) {
+            return Math.min(0, bytes);
+        }
+        return Math.min(bytes, DECODED.get().getAndUpdate(left -> Math.max(0, left - bytes)));
     }
 
     /** Waits for room for a reply of this size. */

@@ -186,7 +186,11 @@ public final class ExpressionParser {
             }
             fields.add(new Expression.Entry(field.getKey(), read(field.getValue())));
         }
-        return fold(new Expression.ObjectOf(fields));
+        Expression folded = fold(new Expression.ObjectOf(fields));
+        // ParsedSize relies on a constant document being shared with the request instead of copied.
+        return folded instanceof Expression.Literal(var copy) && copy.equals(document)
+                ? new Expression.Literal(document)
+                : folded;
     }
 
     /** Whether a document is one operator: a single field that begins with a dollar. */

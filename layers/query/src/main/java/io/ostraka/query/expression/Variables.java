@@ -3,6 +3,7 @@ package io.ostraka.query.expression;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -75,21 +77,29 @@ public record Variables(Map<String, BsonValue> values) {
     /** Reserves memory for a query in which each use of a variable becomes its value, which plans may copy. */
     public void reserveUses(BsonValue query) {
         if (!values.isEmpty()) {
-            countUses(query, new ValueSize("let"));
+            countUses(query, new ValueSize("let"), ValueSize::heapBytes);
         }
     }
 
-    private void countUses(BsonValue query, ValueSize size) {
+    /** Reserves memory for an update pipeline. It has no plan, so each use shares the value and at most encodes it. */
+    public void reserveUpdateUses(BsonValue stages) {
+        countUses(
+                stages,
+                new ValueSize("let"),
+                size -> Math.min(size.heapBytes(), OperatorMemory.ENCODING_COPIES * size.bytes()));
+    }
+
+    private void countUses(BsonValue query, ValueSize size, ToLongFunction<ValueSize> cost) {
         if (query instanceof BsonDocument document) {
-            document.values().forEach(value -> countUses(value, size));
+            document.values().forEach(value -> countUses(value, size, cost));
         } else if (query instanceof BsonArray array) {
-            array.forEach(value -> countUses(value, size));
+            array.forEach(value -> countUses(value, size, cost));
         } else if (query instanceof BsonString text && text.getValue().startsWith("$$")) {
             String[] parts = text.getValue().substring(2).split("\\.", 2);
             BsonValue value = values.get(parts[0]);
             if (value != null) {
                 size.add(parts.length == 1 ? value : Evaluator.field(value, FieldPath.of(parts[1]), 0));
-                QueryMemory.current().holdExpansion(size.heapBytes());
+                QueryMemory.current().holdExpansion(cost.applyAsLong(size));
             }
         }
     }

@@ -11,6 +11,7 @@ import io.ostraka.query.geo.Geometry;
 import io.ostraka.query.geo.StoredGeometry;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.schema.SchemaTest;
+import io.ostraka.query.value.StoredValues;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -171,7 +172,10 @@ public final class FilterCompiler {
     private static CursorTest geometry(Predicate<Geometry> test) {
         return whole(value -> value != null
                 && (value.isDocument() || value.isArray())
-                && StoredGeometry.valid(value.value()).stream().anyMatch(test));
+                && StoredValues.test(
+                        value.document(),
+                        value.isArray(),
+                        () -> StoredGeometry.valid(value.value()).stream().anyMatch(test)));
     }
 
     private static CursorTest in(ValueTest.In in, RunContext context) {

@@ -2,10 +2,15 @@ package io.ostraka.query.join;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
@@ -25,23 +30,30 @@ final class JoinValues {
 
     /** All values at a path. A numeric part selects an array element, and an array at the end yields its elements. */
     static List<BsonValue> at(RawDocument document, FieldPath path) {
-        List<BsonValue> values = new ArrayList<>();
-        collect(document, path, 0, values);
-        return values;
-    }
-
-    private static void collect(RawDocument container, FieldPath path, int part, List<BsonValue> values) {
-        RawCursor found = container.find(path.part(part));
-        if (found == null) {
-            return;
+        if (document.size() > RequestMemory.EXEMPT_BYTES) {
+            LongAdder bytes = new LongAdder();
+            collect(document, path, 0, found -> bytes.add(ValueSize.decodedBytes(found)));
+            QueryMemory.current().holdExpansion(bytes.sum());
         }
-        if (part == path.length() - 1) {
+        List<BsonValue> values = new ArrayList<>();
+        collect(document, path, 0, found -> {
             BsonValue value = found.value();
             if (value.isArray()) {
                 values.addAll(value.asArray());
             } else if (!Values.isMissing(value)) {
                 values.add(value);
             }
+        });
+        return values;
+    }
+
+    private static void collect(RawDocument container, FieldPath path, int part, Consumer<RawCursor> values) {
+        RawCursor found = container.find(path.part(part));
+        if (found == null) {
+            return;
+        }
+        if (part == path.length() - 1) {
+            values.accept(found);
         } else if (found.isDocument() || (found.isArray() && path.index(part + 1) >= 0)) {
             collect(found.document(), path, part + 1, values);
         } else if (found.isArray()) {

@@ -15,6 +15,7 @@ import io.ostraka.query.expression.Scope;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
+import io.ostraka.query.value.StoredValues;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -86,7 +87,7 @@ public final class MergeStatements {
         }
         for (FieldPath path : on) {
             RawCursor value = path.find(document);
-            if (value == null || Values.isNullish(value.value())) {
+            if (value == null || Values.isNullish(StoredValues.decode(value))) {
                 throw MERGE_ON_MISSING.because(
                         "$merge write error: 'on' field '%s' cannot be missing, null, undefined or an array", path);
             }
@@ -128,6 +129,7 @@ public final class MergeStatements {
         }
         statement.put("upsert", upsert);
         if (merge.matched() != Stage.Merge.Matched.REPLACE) {
+            StoredValues.reserve(document);
             statement
                     .openDocument("c")
                     .put("new", merge.matched() == Stage.Merge.Matched.PIPELINE ? document : inUpdateOrder(document));

@@ -208,7 +208,7 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
     public static List<Stage> parseUpdate(RawDocument array, Variables variables) {
         List<Stage> stages = new ArrayList<>();
         if (!variables.values().isEmpty()) {
-            variables.reserveUses(array.toBson());
+            variables.reserveUpdateUses(array.toBson());
         }
         RawCursor cursor = array.cursor();
         while (cursor.next()) {

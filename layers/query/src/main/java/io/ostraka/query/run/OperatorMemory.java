@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.EXCEEDED_MEMORY_LIMIT;
 
 import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.memory.RequestMemory;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ public final class OperatorMemory implements AutoCloseable {
     private MemoryBudget.@Nullable Reservation reservation;
     private long reserved;
     private long remainder;
+    private long borrowed;
 
     public OperatorMemory(String operator, RunContext context) {
         this.operator = operator;
@@ -41,11 +43,20 @@ public final class OperatorMemory implements AutoCloseable {
     /** Sets the reservation to the bytes now held. Returns false and changes nothing if they do not fit. */
     public boolean tryHold(long bytes) {
         long before = remainder;
-        if (tryHoldRemainder(bytes) && tryReserve(bytes)) {
+        long borrowedBefore = borrowed;
+        borrowUpTo(bytes < STEP_BYTES ? 0 : bytes);
+        if (tryHoldRemainder(bytes - borrowed) && tryReserve(bytes - borrowed)) {
             return true;
         }
+        borrowUpTo(borrowedBefore);
         var _ = tryHoldRemainder(before);
         return false;
+    }
+
+    private void borrowUpTo(long bytes) {
+        if (bytes != borrowed) {
+            borrowed += RequestMemory.borrowDecoded(bytes - borrowed);
+        }
     }
 
     private boolean tryHoldRemainder(long bytes) {
@@ -115,6 +126,7 @@ public final class OperatorMemory implements AutoCloseable {
             reservation.close();
         }
         reserved = 0;
+        borrowUpTo(0);
         var _ = tryHoldRemainder(0);
     }
 }

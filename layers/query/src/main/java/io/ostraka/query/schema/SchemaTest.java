@@ -6,6 +6,7 @@ import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.query.regex.Pattern;
 import io.ostraka.query.schema.Schema.End;
+import io.ostraka.query.value.StoredValues;
 import io.ostraka.query.value.Values;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -118,8 +119,9 @@ public final class SchemaTest {
             case Schema.TypeIs(var unused, var types, var source) -> types.contains((int) subject.type());
             case Schema.Among(var values) -> {
                 checkpoint.run();
-                Value own = Value.of(subject.value());
-                yield values.stream().anyMatch(value -> Value.of(value).equals(own));
+                yield subject.isObject() || subject.isArray()
+                        ? StoredValues.test(subject.document(), subject.isArray(), () -> isAmong(subject, values))
+                        : isAmong(subject, values);
             }
             case Schema.Bound bound -> !subject.isNumber() || isWithin(bound, subject.value());
             case Schema.MultipleOf(var divisor) -> !subject.isNumber() || isMultiple(subject.value(), divisor);
@@ -141,7 +143,8 @@ public final class SchemaTest {
                         || byField.entrySet().stream()
                                 .allMatch(each -> subject.document().find(each.getKey()) == null
                                         || meets(each.getValue(), subject));
-            case Schema.UniqueItems() -> !subject.isArray() || isUnique(subject.document());
+            case Schema.UniqueItems() ->
+                !subject.isArray() || StoredValues.test(subject.document(), true, () -> isUnique(subject.document()));
             case Schema.Items(var schema) -> !subject.isArray() || itemsFrom(0, schema, subject.document());
             case Schema.ItemsAt(var schemas) -> !subject.isArray() || itemsAt(schemas, subject.document());
             case Schema.AdditionalItems(var from, var schema) ->
@@ -275,6 +278,11 @@ public final class SchemaTest {
             }
         }
         return true;
+    }
+
+    private static boolean isAmong(Subject subject, List<BsonValue> values) {
+        Value own = Value.of(subject.value());
+        return values.stream().anyMatch(value -> Value.of(value).equals(own));
     }
 
     private static boolean isUnique(RawDocument array) {

@@ -16,6 +16,7 @@ import io.ostraka.query.stage.BlockingStage;
 import io.ostraka.query.stage.FieldSetter;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.Arithmetic;
+import io.ostraka.query.value.StoredValues;
 import io.ostraka.query.value.Values;
 import java.util.Iterator;
 import java.util.List;
@@ -98,7 +99,7 @@ public final class DensifyExecutor implements BlockingStage {
 
     private static BsonValue value(RawDocument document, FieldPath path) {
         RawCursor found = path.find(document);
-        return found == null ? Values.MISSING : found.value();
+        return found == null ? Values.MISSING : StoredValues.decode(found);
     }
 
     /** Lazily interleaves a partition's documents with generated ones. */

@@ -15,6 +15,7 @@ import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.Arithmetic;
 import io.ostraka.query.value.Decimals;
+import io.ostraka.query.value.StoredValues;
 import io.ostraka.query.value.Total;
 import io.ostraka.query.value.Values;
 import java.util.List;
@@ -54,7 +55,7 @@ final class NumberWindows {
 
     private BsonValue position(int at) {
         RawCursor found = sortedBy.orElseThrow().find(partition.get(at));
-        return found == null ? BsonNull.VALUE : found.value();
+        return found == null ? BsonNull.VALUE : StoredValues.decode(found);
     }
 
     /** The sort value of a document as a number; for a date, its milliseconds. */

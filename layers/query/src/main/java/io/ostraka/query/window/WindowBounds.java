@@ -12,6 +12,7 @@ import io.ostraka.query.date.DateUnit;
 import io.ostraka.query.date.DateZone;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.Arithmetic;
+import io.ostraka.query.value.StoredValues;
 import io.ostraka.query.value.Values;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +39,7 @@ final class WindowBounds {
     /** Returns a document's sort value. */
     private BsonValue value(int at, boolean date) {
         RawCursor found = sortedBy.orElseThrow().find(partition.get(at));
-        BsonValue value = found == null ? Values.MISSING : found.value();
+        BsonValue value = found == null ? Values.MISSING : StoredValues.decode(found);
         if (date && !value.isDateTime()) {
             throw location(
                     5429513,

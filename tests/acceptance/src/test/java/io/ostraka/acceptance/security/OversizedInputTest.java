@@ -264,6 +264,88 @@ class OversizedInputTest {
 
     @ParameterizedTest
     @MethodSource("hosts")
+    @Tag("long")
+    void aLargeArrayOfDocumentsCanBeAnOperand(String host) throws IOException {
+        String points = points(100_000);
+        try (WireClient root = new WireClient(host, "root")) {
+            root.run("{insert: 'operands', documents: [{_id: 1}]}");
+            assertThat(root.run(
+                            "{update: 'operands', updates: [{q: {}, u: [{$set: {p: {$literal: " + points + "}}}]}]}"))
+                    .containsEntry("nModified", new BsonInt32(1));
+            for (String stage : List.of(
+                    "{$replaceWith: {$mergeObjects: ['$$ROOT', '$$new']}}",
+                    "{$set: {n: {$size: '$$new.p'}, p: {$cond: [{$isArray: '$$new.p'}, '$$new.p', '$p']}}}")) {
+                root.run("{aggregate: 'operands', pipeline: [{$merge: {into: 'operands', whenMatched: [" + stage
+                        + "]}}], cursor: {}}");
+            }
+            for (String source : List.of(
+                    "1, pipeline: [{$documents: " + points + "}, {$count: 'n'}]",
+                    "'operands', pipeline: [{$lookup: {from: 'c', localField: 'p', foreignField: 'k', as: 'j'}},"
+                            + " {$match: {j: []}}, {$project: {_id: 0, n: 1}}]")) {
+                assertThat(root.run("{aggregate: " + source + ", cursor: {}}")
+                                .getDocument("cursor")
+                                .getArray("firstBatch"))
+                        .containsExactly(BsonDocument.parse("{n: 100000}"));
+            }
+            root.run("{drop: 'operands'}");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("hosts")
+    @Tag("long")
+    void decodingALargeStoredArrayStaysWithinTheHeap(String host) throws Exception {
+        try (WireClient root = new WireClient(host, "root");
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            root.run("{insert: 'wide', documents: [{_id: 1, p: " + points(250_000) + "}]}");
+            for (String stage : List.of(
+                    "{$lookup: {from: 'c', localField: 'p', foreignField: 'k', as: 'j'}}",
+                    "{$graphLookup: {from: 'wide', startWith: 1, connectFromField: 'p', connectToField: '_id', as: 'j'}}",
+                    "{$match: {p: {$geoWithin: {$centerSphere: [[0, 0], 1]}}}}",
+                    "{$match: {$jsonSchema: {properties: {p: {enum: [1]}}}}}",
+                    "{$merge: {into: 'wide', whenMatched: 'keepExisting'}}")) {
+                Callable<RawDocument> send = () -> {
+                    try (WireClient client = new WireClient(host, "root")) {
+                        return client.send(command("{aggregate: 'wide', pipeline: [" + stage + "], cursor: {}}"));
+                    }
+                };
+                for (Future<RawDocument> reply : threads.invokeAll(Collections.nCopies(6, send))) {
+                    String error = String.valueOf(reply.get().get("errmsg"));
+                    assertThat(code(reply.get())).as("%s: %s", stage, error).isIn(0, EXCEEDED_MEMORY_LIMIT);
+                    assertThat(error).as(stage).doesNotContain("ran out of heap");
+                }
+            }
+            root.run("{drop: 'wide'}");
+        }
+        SERVERS.assertServing(host);
+    }
+
+    @ParameterizedTest
+    @MethodSource("hosts")
+    @Tag("long")
+    void aBatchOfLargeStatementsIsParsedInParts(String host) throws IOException {
+        String update = "[{$set: {n: {$size: [[" + "{a: {b: {}}},".repeat(4_000) + "]]}}}]";
+        BsonArray stages = BsonArray.parse(update);
+        BsonArray statements = new BsonArray(IntStream.range(0, 130)
+                .mapToObj(i -> BsonDocument.parse("{q: {_id: " + i + "}, upsert: true}")
+                        .append("u", stages))
+                .toList());
+        try (WireClient root = new WireClient(host, "root")) {
+            RawDocument reply = root.send(command("{update: 'batch'}").append("updates", statements));
+            assertThat(reply.toBson()).containsEntry("n", new BsonInt32(statements.size()));
+            root.run("{drop: 'batch'}");
+        }
+    }
+
+    private static String points(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> "{x: " + i + ", y: 1, z: 1}")
+                .toList()
+                .toString();
+    }
+
+    @ParameterizedTest
+    @MethodSource("hosts")
     void compilingPatternsEndsAtTheTimeLimit(String host) throws IOException {
         String patterns = IntStream.range(0, 10_000)
                 .mapToObj(i -> "/(?:ab?){20000}" + i + "/")

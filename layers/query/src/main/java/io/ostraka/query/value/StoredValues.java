@@ -1,0 +1,38 @@
+package io.ostraka.query.value;
+
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.QueryMemory;
+import io.ostraka.core.memory.RequestMemory;
+import java.util.function.BooleanSupplier;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** Reserves memory before stored data is decoded outside an expression. It can take fifteen times its encoded size. */
+@NullMarked
+public final class StoredValues {
+    private StoredValues() {}
+
+    /** Decodes a value, or throws ExceededMemoryLimit. The request stays charged for its largest value. */
+    public static BsonValue decode(RawCursor value) {
+        if (value.valueSize() > RequestMemory.EXEMPT_BYTES) {
+            QueryMemory.current().holdExpansion(ValueSize.decodedBytes(value));
+        }
+        return value.value();
+    }
+
+    /** Charges the request for a document that will be decoded whole. */
+    public static void reserve(RawDocument document) {
+        if (document.size() > RequestMemory.EXEMPT_BYTES) {
+            QueryMemory.current().holdExpansion(ValueSize.decodedBytes(document, false));
+        }
+    }
+
+    /** Waits for room, then runs a predicate that decodes a document or array, converts it once and keeps neither form. */
+    public static boolean test(RawDocument container, boolean array, BooleanSupplier predicate) {
+        return container.size() <= RequestMemory.EXEMPT_BYTES
+                ? predicate.getAsBoolean()
+                : RequestMemory.current()
+                        .withDecoded(2 * ValueSize.decodedBytes(container, array), predicate::getAsBoolean);
+    }
+}
