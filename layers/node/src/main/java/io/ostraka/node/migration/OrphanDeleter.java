@@ -116,7 +116,8 @@ public final class OrphanDeleter {
         return new Examined(records, bytes);
     }
 
-    static boolean isOrphan(CollectionEntry entry, KeyRange range, RawDocument document) {
+    /** Whether a document is in the range and this shard does not own it. */
+    public static boolean isOrphan(CollectionEntry entry, KeyRange range, RawDocument document) {
         return entry.ownership()
                 .filter(ownership -> {
                     byte[] key = ownership.key().keyOf(document);

@@ -11,6 +11,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.catalog.MovePlan;
@@ -210,11 +211,21 @@ public final class Mover implements AutoCloseable {
     }
 
     private void begin(ReceiveRequest request) {
+        KeyRange range = range(request.key(), request.plan());
+        if (parts.views()
+                .catalog()
+                .find(request.plan().uuid())
+                .flatMap(CollectionEntry::ownership)
+                .filter(stale -> stale.owned().overlaps(range))
+                .isPresent()) {
+            var _ = parts.refresher().refresh(request.plan().namespace(), parts.operation("receive"));
+        }
+        parts.deleter().checkNoUntrackedOrphans(request.plan().uuid(), range);
         MigrationRecipient receipt = new MigrationRecipient(
                 parts,
                 new MigrationRecipient.Request(
                         request.plan(),
-                        range(request.key(), request.plan()),
+                        range,
                         request.key(),
                         request.from(),
                         request.t0(),

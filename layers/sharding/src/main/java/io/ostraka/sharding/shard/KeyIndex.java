@@ -88,6 +88,10 @@ public final class KeyIndex {
         }
     }
 
+    int ident() {
+        return index.ident();
+    }
+
     /** The document an entry points to. */
     public Optional<RawDocument> document(View view, RecordId id) {
         return view.document(collection, id);

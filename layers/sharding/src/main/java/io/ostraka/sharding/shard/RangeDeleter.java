@@ -1,6 +1,7 @@
 package io.ostraka.sharding.shard;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
@@ -26,6 +27,7 @@ import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.slf4j.Logger;
@@ -33,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes documents of ranges this shard gave away, and of ranges that came and were not kept: in small batches, by
- * the shard key's index, leaving alone what somebody has locked or what is owned again.
+ * the shard key's index if there is one, leaving alone what somebody has locked or what is owned again.
  */
 public final class RangeDeleter implements AutoCloseable {
     /** How the deleter works: entries looked at in one batch, and how often it looks for ranges that are due. */
@@ -226,30 +228,64 @@ public final class RangeDeleter implements AutoCloseable {
             Optional<CollectionEntry> entry = view.catalog().find(MoveRows.uuid(row));
             Optional<Ownership> ownership = entry.flatMap(CollectionEntry::ownership);
             Optional<KeyIndex> index = ownership.flatMap(owned -> KeyIndex.of(entry.get(), owned.key()));
-            if (index.isEmpty()) {
+            if (ownership.isEmpty()) {
                 return Batch.NONE;
             }
             List<RecordId> ids = new ArrayList<>();
             byte[][] last = new byte[1][];
             int[] seen = {0};
             List<byte[]> entries = new ArrayList<>();
-            boolean partlyOwned = ownership.get().owned().overlaps(MoveRows.range(row));
+            KeyRange range = MoveRows.range(row);
+            boolean allOrphans = index.isPresent() && !ownership.get().owned().overlaps(range);
             Operation looking = operation();
             int most = batchSize(view.totals(entry.get()));
-            boolean done = index.get().walk(view, MoveRows.range(row), after, (key, id) -> {
+            boolean done = new RangeCandidates(entry.get(), index).scan(view, range, after, (key, id) -> {
                 looking.checkAlive();
                 last[0] = key;
-                if (!partlyOwned
-                        || index.get()
-                                .document(view, id)
-                                .filter(document -> !View.owns(entry.get(), document))
-                                .isPresent()) {
+                if (allOrphans || isOrphan(view, entry.get(), range, id)) {
                     ids.add(id);
                     entries.add(key);
                 }
                 return ids.size() < most && ++seen[0] < 100 * limits.batch;
             });
             return new Batch(entry, ids, entries, done ? Optional.empty() : Optional.ofNullable(last[0]), false);
+        }
+    }
+
+    private static boolean isOrphan(View view, CollectionEntry entry, KeyRange range, RecordId id) {
+        return view.document(entry, id)
+                .filter(document -> OrphanDeleter.isOrphan(entry, range, document))
+                .isPresent();
+    }
+
+    /**
+     * Throws IllegalOperation if a range holds orphans that no migration or range deletion accounts for. Receiving the
+     * range would revive them. They are not deleted, because after a forced rejoin they can be the only copies.
+     */
+    public void checkNoUntrackedOrphans(UUID collection, KeyRange range) {
+        try (View view = views.open()) {
+            Optional<CollectionEntry> entry = view.catalog().find(collection);
+            Optional<Ownership> ownership = entry.flatMap(CollectionEntry::ownership);
+            if (ownership.isEmpty()
+                    || Stream.of(MoveRows.RECEIPTS, MoveRows.RANGE_DELETIONS)
+                            .flatMap(tasks -> StoredRows.all(view, tasks).stream())
+                            .anyMatch(row -> MoveRows.uuid(row).equals(collection)
+                                    && MoveRows.range(row).overlaps(range))) {
+                return;
+            }
+            Operation scan = operation();
+            boolean clean = new RangeCandidates(
+                            entry.get(),
+                            KeyIndex.of(entry.get(), ownership.get().key()))
+                    .scan(view, range, Optional.empty(), (_, id) -> {
+                        scan.checkAlive();
+                        return !isOrphan(view, entry.get(), range, id);
+                    });
+            if (!clean) {
+                throw ErrorCode.ILLEGAL_OPERATION.because(
+                        "The recipient has orphaned documents of '%s' in the range that are not scheduled for deletion. To discard them, dump the collection through a router, drop it and reload it.",
+                        entry.get().namespace());
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ostraka.acceptance.moves;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.core.operation.Deadline;
@@ -121,6 +122,21 @@ class RangeDeleterTest {
             deleter.schedule(OLD_MOVE, THINGS, entry.uuid(), ALL);
             assertThat(deleter.finishAll()).isZero();
             assertThat(documents(member)).isEqualTo(owned);
+        });
+    }
+
+    @Test
+    void orphansWithoutADeletionTaskPreventAMigration() {
+        withDocuments(3, 0, (member, deleter, entry) -> {
+            member.transact(List.of(), List.of(THINGS), operation(member), evaluation -> {
+                evaluation.setOwnership(THINGS, owning(KeyRanges.NONE));
+                return null;
+            });
+            assertThatThrownBy(() -> deleter.checkNoUntrackedOrphans(entry.uuid(), ALL))
+                    .hasMessageContaining("not scheduled for deletion");
+            deleter.checkNoUntrackedOrphans(entry.uuid(), new KeyRange(bound(4), bound(9)));
+            deleter.schedule(OLD_MOVE, THINGS, entry.uuid(), ALL);
+            deleter.checkNoUntrackedOrphans(entry.uuid(), ALL);
         });
     }
 
