@@ -53,12 +53,27 @@ final class ShardCall implements Callable<ShardAnswer>, AutoCloseable {
     @Override
     public ShardAnswer call() {
         try {
-            return started.isPresent() ? finish(started.get()) : run(shards.get(request.shard(), operation));
+            return started.isPresent() ? finish(started.get()) : run(shard());
         } catch (CommandException failed) {
             if (failed.code() == ErrorCode.HOST_UNREACHABLE) {
                 shards.forget(request.shard());
             }
             return new ShardAnswer.Failed(request.shard(), failed);
+        }
+    }
+
+    /** A removed shard cannot report that a versioned request is stale, so the router does. */
+    private ReplicaSetClient shard() {
+        try {
+            return shards.get(request.shard(), operation);
+        } catch (CommandException error) {
+            if (error.code() == ErrorCode.SHARD_NOT_FOUND
+                    && (request.command().find("shardVersion") != null
+                            || request.command().find("databaseVersion") != null)) {
+                throw ErrorCode.STALE_CONFIG.because(
+                        "The routing information names shard '%s', which has been removed", request.shard());
+            }
+            throw error;
         }
     }
 
