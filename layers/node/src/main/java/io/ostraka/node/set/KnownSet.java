@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
@@ -16,6 +17,9 @@ import org.bson.BsonValue;
  */
 record KnownSet(SetConfig config, Map<Integer, UUID> ids) {
     static final BsonString ID = new BsonString("config");
+
+    /** Distinguishes a configured 10000 from the default. Earlier releases ignore it. */
+    private static final String FIXED_TIMEOUT = "fixedElectionTimeout";
 
     KnownSet {
         ids = Map.copyOf(ids);
@@ -47,7 +51,10 @@ record KnownSet(SetConfig config, Map<Integer, UUID> ids) {
     BsonDocument toBson() {
         BsonDocument stored = new BsonDocument();
         ids.forEach((number, id) -> stored.append(Integer.toString(number), new BsonString(id.toString())));
-        return new BsonDocument("_id", ID).append("config", config.toBson()).append("ids", stored);
+        return new BsonDocument("_id", ID)
+                .append("config", config.toBson())
+                .append("ids", stored)
+                .append(FIXED_TIMEOUT, BsonBoolean.valueOf(config.electionTimeoutMillis() > 0));
     }
 
     static KnownSet of(BsonDocument row) {
@@ -57,6 +64,8 @@ record KnownSet(SetConfig config, Map<Integer, UUID> ids) {
                     Integer.parseInt(entry.getKey()),
                     UUID.fromString(entry.getValue().asString().getValue()));
         }
-        return new KnownSet(SetConfig.of(row.getDocument("config")), ids);
+        SetConfig config = SetConfig.of(row.getDocument("config"));
+        return new KnownSet(
+                BsonBoolean.TRUE.equals(row.get(FIXED_TIMEOUT)) ? config : config.withoutShownElectionTimeout(), ids);
     }
 }

@@ -13,10 +13,13 @@ import io.ostraka.node.set.MemberRequests.RaftRequest;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftTransport;
 import io.ostraka.wire.client.ClusterClient;
+import io.ostraka.wire.client.OrderedConnection;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.bson.BsonBinary;
@@ -60,23 +63,56 @@ final class MemberCalls implements RaftTransport {
 
     @Override
     public byte[] call(UUID member, String address, byte[] request, long timeoutMillis) throws IOException {
-        RawDocument command = new RaftRequest(new BsonBinary(request)).toRaw();
         Operation operation = Operation.ofProcess(RaftRequest.NAME, "admin", Deadline.in(clock, timeoutMillis));
         try {
-            String at = address(member, configured.getOrDefault(member, address));
-            RawDocument reply = client.get().run(at, "admin", command, operation);
-            if (reply.get("body") instanceof BsonBinary body) {
-                byte[] answer = body.getData();
-                if (!RaftGroup.isAnswer(answer)) {
-                    lookUp(); // somebody else may be there now
-                }
-                return answer;
-            }
-            throw new IOException(at + " answered without a body");
+            return body(client.get().run(current(member, address), "admin", command(request), operation));
         } catch (CommandException failed) {
-            lookUp();
-            throw new IOException(failed.getMessage(), failed);
+            throw unreachable(failed);
         }
+    }
+
+    @Override
+    public Channel open(UUID member, String address) throws IOException {
+        OrderedConnection connection;
+        try {
+            connection = client.get().connectOrdered(current(member, address));
+        } catch (CommandException failed) {
+            throw unreachable(failed);
+        }
+        return new Channel() {
+            @Override
+            public CompletableFuture<byte[]> send(byte[] request) {
+                return connection.send(command(request)).thenApply(MemberCalls.this::body);
+            }
+
+            @Override
+            public void close() {
+                connection.close();
+            }
+        };
+    }
+
+    private String current(UUID member, String address) {
+        return address(member, configured.getOrDefault(member, address));
+    }
+
+    private static RawDocument command(byte[] request) {
+        return new RaftRequest(new BsonBinary(request)).toRaw();
+    }
+
+    private byte[] body(RawDocument reply) {
+        byte[] answer = reply.get("body") instanceof BsonBinary body ? body.getData() : new byte[0];
+        if (!RaftGroup.isAnswer(answer)) {
+            lookUp(); // Another member may have that address now.
+        }
+        return answer;
+    }
+
+    private IOException unreachable(CommandException failed) {
+        lookUp();
+        return ClusterClient.wasRefused(failed)
+                ? new ConnectException(failed.getMessage())
+                : new IOException(failed.getMessage(), failed);
     }
 
     private void lookUp() {

@@ -157,6 +157,9 @@ public final class ReplicaSet {
                 calls,
                 parts.limits(),
                 parts.opening().times(),
+                () -> known(parts.views())
+                        .map(known -> known.config().electionTimeoutMillis())
+                        .orElse(0L),
                 parts.opening().limits(),
                 parts.clock(),
                 parts.ids());

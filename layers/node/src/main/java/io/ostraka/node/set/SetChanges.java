@@ -263,7 +263,10 @@ public final class SetChanges {
             }
             SetConfig present = set.config().orElseThrow(ReplicaSet::notInitialized);
             check(present, wanted, force);
-            replace(present, wanted, operation);
+            replace(
+                    present,
+                    present.electionTimeoutMillis() == 0 ? wanted.withoutShownElectionTimeout() : wanted,
+                    operation);
         });
     }
 

@@ -36,6 +36,8 @@ import org.bson.types.ObjectId;
  */
 public record SetConfig(String name, int version, long term, List<Member> members, BsonDocument settings) {
     private static final int DEFAULT_PORT = 27017;
+    private static final String ELECTION_TIMEOUT = "electionTimeoutMillis";
+    private static final int SHOWN_ELECTION_TIMEOUT = 10_000;
     private static final String SET_ID = "replicaSetId";
 
     /** As in MongoDB. */
@@ -115,7 +117,7 @@ public record SetConfig(String name, int version, long term, List<Member> member
             "catchUpTakeoverDelayMillis",
             "catchUpTimeoutMillis",
             "chainingAllowed",
-            "electionTimeoutMillis",
+            ELECTION_TIMEOUT,
             "getLastErrorDefaults",
             "getLastErrorModes",
             "heartbeatIntervalMillis",
@@ -123,7 +125,7 @@ public record SetConfig(String name, int version, long term, List<Member> member
             SET_ID);
 
     private static final List<String> POSITIVE_SETTINGS =
-            List.of("electionTimeoutMillis", "heartbeatIntervalMillis", "heartbeatTimeoutSecs");
+            List.of(ELECTION_TIMEOUT, "heartbeatIntervalMillis", "heartbeatTimeoutSecs");
 
     private static void checkFields(BsonDocument document, String name, Set<String> known) {
         for (String field : document.keySet()) {
@@ -308,6 +310,21 @@ public record SetConfig(String name, int version, long term, List<Member> member
         return new SetConfig(name, version, term, members, own);
     }
 
+    /** Returns the configured election timeout, or 0 for the adaptive default. */
+    public long electionTimeoutMillis() {
+        return settings.get(ELECTION_TIMEOUT) instanceof BsonNumber millis ? Math.max(0, millis.longValue()) : 0;
+    }
+
+    /** Treats the value that {@code rs.conf()} shows for the default election timeout as unset. */
+    SetConfig withoutShownElectionTimeout() {
+        if (electionTimeoutMillis() != SHOWN_ELECTION_TIMEOUT) {
+            return this;
+        }
+        BsonDocument own = settings.clone();
+        own.remove(ELECTION_TIMEOUT);
+        return new SetConfig(name, version, term, members, own);
+    }
+
     /** How many voters make a majority. */
     public int majority() {
         return (int) members.stream().filter(Member::votes).count() / 2 + 1;
@@ -326,7 +343,7 @@ public record SetConfig(String name, int version, long term, List<Member> member
         BsonDocument shown = new BsonDocument("chainingAllowed", BsonBoolean.TRUE)
                 .append("heartbeatIntervalMillis", new BsonInt32(2000))
                 .append("heartbeatTimeoutSecs", new BsonInt32(10))
-                .append("electionTimeoutMillis", new BsonInt32(10_000))
+                .append(ELECTION_TIMEOUT, new BsonInt32(SHOWN_ELECTION_TIMEOUT))
                 .append("catchUpTimeoutMillis", new BsonInt32(-1))
                 .append("catchUpTakeoverDelayMillis", new BsonInt32(30_000))
                 .append("getLastErrorModes", new BsonDocument())

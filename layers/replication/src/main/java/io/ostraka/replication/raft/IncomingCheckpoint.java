@@ -3,39 +3,123 @@ package io.ostraka.replication.raft;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.file.Durable;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.NullMarked;
 
-/** Syncs and cleans up the files of a checkpoint being received. Ratis does neither. */
+/** Syncs, reuses and cleans up the files of a checkpoint being received, which Ratis does not. Thread-safe. */
 @NullMarked
 final class IncomingCheckpoint {
+    /** A table ends with its properties, which include a unique ID. */
+    private static final int IDENTITY_BYTES = 64 << 10;
+
     private final Path group;
     private final Path staging;
+
+    /** Links to the complete tables of unfinished transfers, named by their identity. */
+    private final Path received;
 
     IncomingCheckpoint(Path group) {
         this.group = group;
         staging = group.resolve("tmp");
+        received = staging.resolve("received");
     }
 
     /** Syncs each file as it completes, so that publishing takes about the same time for any size. */
-    void chunkReceived(SnapshotChunkProto chunk) throws IOException {
-        Path transfer = staging.resolve("snapshot-" + chunk.getRequestId());
+    synchronized void chunkReceived(SnapshotChunkProto chunk) throws IOException {
         if (chunk.getRequestIndex() == 0) {
-            for (Path other : Directories.list(staging, "snapshot-.*")) {
-                if (!other.equals(transfer)) {
-                    Directories.delete(other);
+            deleteOtherTransfers(chunk);
+        }
+        for (FileChunkProto part : chunk.getFileChunksList()) {
+            Path file = staged(chunk, part);
+            if (part.getDone() && Files.exists(file)) {
+                Durable.sync(file);
+                if (isTable(file)) {
+                    link(received(identity(file)), file);
                 }
             }
         }
-        for (FileChunkProto part : chunk.getFileChunksList()) {
-            Path file = transfer.resolve(group.resolve("sm").relativize(group.resolve(part.getFilename())));
-            if (part.getDone() && Files.exists(file)) {
-                Durable.sync(file);
+    }
+
+    /** Returns the listed tables that were received earlier, and deletes all others. A list marked done adds them to its transfer. */
+    synchronized SnapshotChunkProto resume(SnapshotChunkProto tables) throws IOException {
+        SnapshotChunkProto.Builder kept = SnapshotChunkProto.newBuilder();
+        Set<Path> obsolete = new HashSet<>(Directories.list(received, ".*"));
+        for (FileChunkProto table : tables.getFileChunksList()) {
+            Path earlier = received(table.getFileDigest());
+            if (obsolete.remove(earlier)) {
+                if (tables.getDone()) {
+                    link(staged(tables, table), earlier);
+                }
+                kept.addFileChunks(table);
             }
+        }
+        for (Path file : obsolete) {
+            Files.delete(file);
+        }
+        return kept.build();
+    }
+
+    /** Deletes what was staged before a restart, except complete tables. */
+    static void deleteTransfers(Path group) throws IOException {
+        for (Path transfer : Directories.list(group.resolve("tmp"), "snapshot-.*")) {
+            Directories.delete(transfer);
+        }
+    }
+
+    private void deleteOtherTransfers(SnapshotChunkProto chunk) throws IOException {
+        for (Path other : Directories.list(staging, "snapshot-.*")) {
+            if (!other.equals(transfer(chunk))) {
+                Directories.delete(other);
+            }
+        }
+    }
+
+    private Path transfer(SnapshotChunkProto chunk) {
+        return staging.resolve("snapshot-" + chunk.getRequestId());
+    }
+
+    private Path staged(SnapshotChunkProto chunk, FileChunkProto part) throws IOException {
+        Path file = transfer(chunk)
+                .resolve(group.resolve("sm").relativize(group.resolve(part.getFilename())))
+                .normalize();
+        if (!file.startsWith(staging.normalize())) {
+            throw new IOException("The file " + part.getFilename() + " is not part of a checkpoint");
+        }
+        return file;
+    }
+
+    private Path received(ByteString identity) {
+        return received.resolve(HexFormat.of().formatHex(identity.toByteArray()));
+    }
+
+    private static void link(Path link, Path existing) throws IOException {
+        Files.createDirectories(link.getParent());
+        Files.deleteIfExists(link);
+        Files.createLink(link, existing);
+    }
+
+    static boolean isTable(Path file) {
+        return file.toString().endsWith(".sst");
+    }
+
+    /** Identifies a table's contents without reading all of it. */
+    static ByteString identity(Path table) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(table.toFile(), "r")) {
+            byte[] tail = new byte[(int) Math.min(IDENTITY_BYTES, file.length())];
+            file.seek(file.length() - tail.length);
+            file.readFully(tail);
+            return ByteString.copyFromUtf8(table.getFileName() + ":" + file.length())
+                    .concat(ByteString.copyFrom(MD5FileUtil.newMD5().digest(tail)));
         }
     }
 
@@ -48,7 +132,8 @@ final class IncomingCheckpoint {
         }
     }
 
-    void afterPublish() throws IOException {
+    synchronized void afterPublish() throws IOException {
         Durable.sync(group);
+        Directories.delete(received);
     }
 }

@@ -76,7 +76,7 @@ final class LogRecovery {
     }
 
     private static void removeIncompleteFiles(Path group) throws IOException {
-        Directories.delete(group.resolve("tmp"));
+        IncomingCheckpoint.deleteTransfers(group);
         for (Path file : Directories.list(group.resolve("current"), ".*\\.tmp")) {
             Files.delete(file);
         }

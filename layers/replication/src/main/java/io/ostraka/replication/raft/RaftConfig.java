@@ -14,7 +14,7 @@ final class RaftConfig {
     /** The most of a body in one entry; below half of what Ratis sends at once, above which a leader would step down. */
     static final int PART_BYTES = 1 << 20;
 
-    /** A timeout restarts the whole transfer, so this is much longer than for other requests. */
+    /** A chunk can wait for the sync of a whole file. */
     static final long CHECKPOINT_CHUNK_TIMEOUT_MILLIS = 30_000;
 
     private RaftConfig() {}
@@ -30,7 +30,9 @@ final class RaftConfig {
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(times.firstElectionMin()));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(times.firstElectionMax()));
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, millis(times.request()));
-        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(times.stepDown()));
+        // The election timeout alone decides whether a paused leader steps down. See setStepDownWait.
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
+                properties, TimeDuration.valueOf(3650, TimeUnit.DAYS));
         // A laptop's sleep or a long pause of the JVM must not end the server.
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(3650, TimeUnit.DAYS));
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
@@ -44,7 +46,7 @@ final class RaftConfig {
         // Writes may wait for a new member once it votes. The default gap of 1,000 entries can be a gigabyte.
         RaftServerConfigKeys.setStagingCatchupGap(properties, 32);
         RaftServerConfigKeys.setStagingTimeout(properties, millis(CHECKPOINT_CHUNK_TIMEOUT_MILLIS));
-        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf("4MB"));
+        RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf("1MB"));
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, true);
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.valueOf(5, TimeUnit.SECONDS));
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
@@ -52,6 +54,19 @@ final class RaftConfig {
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(properties, false);
         return properties;
+    }
+
+    /** Ratis reads this setting twice: for its pause monitor, and after requesting the state machine for the wait itself. */
+    static void setStepDownWait(RaftProperties properties, RaftTimes times) {
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(times.stepDown()));
+    }
+
+    /** Ratis reads this range anew for each election, its minimum first. */
+    static void raiseFirstElectionTimeout(RaftProperties properties, long min) {
+        if (millis(min).compareTo(RaftServerConfigKeys.Rpc.firstElectionTimeoutMin(properties)) > 0) {
+            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(2 * min));
+            RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, millis(min));
+        }
     }
 
     private static TimeDuration millis(long millis) {

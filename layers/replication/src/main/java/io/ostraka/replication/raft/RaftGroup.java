@@ -25,34 +25,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.Message;
-import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.SetConfigurationRequest;
-import org.apache.ratis.protocol.SnapshotManagementRequest;
-import org.apache.ratis.protocol.TransferLeadershipRequest;
-import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +52,7 @@ public final class RaftGroup implements ReplicaGroup {
 
     private static final long FIRST_INDEX = 10;
 
-    /** Entries submitted and not yet answered. More would only make smaller batches. */
+    /** Uncommitted entries on a fast network. More would only make smaller batches. */
     private static final int IN_FLIGHT = 2;
 
     /** Ratis closes a removed member first and reports the removal afterwards. */
@@ -78,6 +67,7 @@ public final class RaftGroup implements ReplicaGroup {
      * @param self this member's own id
      * @param folder where the log and the checkpoints lie; this group's alone
      * @param noOp makes the bytes of a leader's first entry, which the state takes as changing nothing
+     * @param electionTimeoutMillis the configured timeout, or 0 for an adaptive one
      */
     public record Settings(
             String name,
@@ -88,6 +78,7 @@ public final class RaftGroup implements ReplicaGroup {
             RaftTransport transport,
             ReplicationLimits limits,
             RaftTimes times,
+            LongSupplier electionTimeoutMillis,
             RaftLimits log,
             Clock clock,
             Ids ids) {}
@@ -96,18 +87,20 @@ public final class RaftGroup implements ReplicaGroup {
     private final UUID incarnation;
     private final RaftGroupId groupId;
     private final RaftPeerId peerId;
-    private final ClientId clientId = ClientId.randomId();
-    private final AtomicLong callIds = new AtomicLong();
-    private final long origin;
-    private final AtomicLong batches = new AtomicLong();
+
     private final ProposalQueue queue;
     private final Fates fates = new Fates();
     private final Votes votes;
-    private final Semaphore inFlight = new Semaphore(IN_FLIGHT);
+
     private final ExecutorService events;
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
     private final AtomicBoolean savingAsked = new AtomicBoolean();
     private final Thread submitter;
+    private final BatchSubmitter batches;
+    private final RatisClient client;
+    private final ElectionTimeout election;
+    private final LeaderMonitor monitor;
+    private final RaftRequestHandler requests;
     private final RaftServer server;
     private final EntryApplier applier;
     private final RaftFiles files;
@@ -139,7 +132,7 @@ public final class RaftGroup implements ReplicaGroup {
         } else if (members.filter(this::isAlone).isPresent()) {
             votes.begin(members.get().getFirst());
         }
-        origin = settings.ids().random();
+
         frozenUntil = settings.clock().nanos();
         lastRunningNanos = frozenUntil;
         queue = new ProposalQueue(settings.limits());
@@ -148,22 +141,31 @@ public final class RaftGroup implements ReplicaGroup {
                 .name("raft-events-" + settings.name())
                 .factory());
         Parameters parameters = new Parameters();
-        parameters.put(MemberRpcType.TRANSPORT, settings.transport(), RaftTransport.class);
-        parameters.put(MemberRpcType.TIMEOUT, settings.times().request(), Long.class);
-        parameters.put(MemberRpcType.FROZEN, this::isFrozen, BooleanSupplier.class);
-        parameters.put(MemberRpcType.VOTES, votes, Votes.class);
         LogRetention retention = new LogRetention(directory, settings.log(), settings.clock());
         IncomingCheckpoint incoming = new IncomingCheckpoint(directory);
-        parameters.put(MemberRpcType.RETENTION, retention, LogRetention.class);
-        parameters.put(MemberRpcType.INCOMING, incoming, IncomingCheckpoint.class);
         files = new RaftFiles(directory, settings.state(), retention);
-        parameters.put(MemberRpcType.FILES, files, RaftFiles.class);
         applier = new EntryApplier(
                 incarnation, settings.state(), configuration, fates, retention, incoming, files, new Observer());
+        election = new ElectionTimeout(settings.times());
+        RaftContext context = new RaftContext(
+                settings.transport(),
+                settings.times(),
+                settings.clock(),
+                this::isFrozen,
+                votes,
+                election,
+                retention,
+                incoming,
+                files);
+        parameters.put(MemberRpcType.CONTEXT, context, RaftContext.class);
+        RaftProperties properties = RaftConfig.properties(settings.folder(), settings.times(), settings.log());
         RaftServer.Builder builder = RaftServer.newBuilder()
                 .setServerId(peerId)
-                .setStateMachineRegistry(_ -> applier)
-                .setProperties(RaftConfig.properties(settings.folder(), settings.times(), settings.log()))
+                .setStateMachineRegistry(_ -> {
+                    RaftConfig.setStepDownWait(properties, settings.times());
+                    return applier;
+                })
+                .setProperties(properties)
                 .setParameters(parameters)
                 .setThreadGroup(new Threads())
                 .setOption(reopened ? RaftStorage.StartupOption.RECOVER : RaftStorage.StartupOption.FORMAT);
@@ -171,11 +173,21 @@ public final class RaftGroup implements ReplicaGroup {
         first.ifPresent(all -> builder.setGroup(org.apache.ratis.protocol.RaftGroup.valueOf(
                 groupId, all.stream().map(RaftMember::peer).toList())));
         server = builder.build();
+        client = new RatisClient(server, groupId);
+        monitor = new LeaderMonitor(settings.name(), server, context, settings.electionTimeoutMillis());
+        requests = new RaftRequestHandler(server, context, monitor);
+        batches = new BatchSubmitter(
+                client,
+                queue,
+                fates,
+                new SendWindow(IN_FLIGHT, election::roundTripNanos, settings.clock()),
+                settings.ids().random(),
+                this::refusal);
         submitter = Thread.ofPlatform()
                 .daemon()
                 .name("propose-" + settings.name())
                 .uncaughtExceptionHandler((_, cause) -> fail(cause))
-                .unstarted(this::run);
+                .unstarted(batches);
     }
 
     private boolean isAlone(List<RaftMember> members) {
@@ -219,6 +231,7 @@ public final class RaftGroup implements ReplicaGroup {
                 throw new IOException(group.failure);
             }
             group.submitter.start();
+            group.monitor.start();
             return group;
         } catch (IOException | RuntimeException failed) {
             if (group != null) {
@@ -306,86 +319,6 @@ public final class RaftGroup implements ReplicaGroup {
     @Override
     public int waiting() {
         return queue.size() + fates.size();
-    }
-
-    private void run() {
-        List<ProposalQueue.Pending> batch = new ArrayList<>();
-        boolean last = false;
-        while (!last) {
-            batch.clear();
-            // Proposals that arrive while the log is busy join this batch.
-            inFlight.acquireUninterruptibly();
-            inFlight.release();
-            last = queue.take(batch);
-            batch.removeIf(this::refuseIfOver);
-            if (!batch.isEmpty()) {
-                Leadership under = batch.getFirst().under();
-                List<byte[]> proposals = batch.stream()
-                        .flatMap(pending -> pending.proposals().stream())
-                        .toList();
-                submit(
-                        under.term(),
-                        proposals,
-                        batch.stream()
-                                .map(pending -> new Fates.Waiter(
-                                        pending.fate(), pending.proposals().size()))
-                                .toList());
-            }
-        }
-    }
-
-    /** A proposal whose leadership ended while it was in the queue was never appended. */
-    private boolean refuseIfOver(ProposalQueue.Pending pending) {
-        if (!pending.under().isOver()) {
-            return false;
-        }
-        pending.fate().complete(new Fate.Refused(refusal()));
-        return true;
-    }
-
-    private void submit(long term, List<byte[]> proposals, List<Fates.Waiter> waiting) {
-        List<RaftEntry> entries =
-                RaftEntry.of(term, origin, batches.incrementAndGet(), proposals, RaftConfig.PART_BYTES);
-        RaftEntry.Batch batch = entries.getFirst().batch();
-        fates.add(batch, term, waiting);
-        for (RaftEntry entry : entries) {
-            inFlight.acquireUninterruptibly();
-            CompletableFuture<RaftClientReply> unused = answer(send(entry)).whenComplete((_, failure) -> {
-                inFlight.release();
-                if (entries.size() == 1 && failure instanceof ResourceUnavailableException) {
-                    fates.refused(batch, TEMPORARILY_UNAVAILABLE.because("the replica set is too busy; try again"));
-                } else if (failure != null) {
-                    // Settles nothing: the batch may be in the log of a majority. See Fates.
-                    LOG.debug("a batch of {} has no answer", settings.name(), failure);
-                }
-            });
-        }
-    }
-
-    private CompletableFuture<RaftClientReply> send(RaftEntry entry) {
-        RaftClientRequest request = RaftClientRequest.newBuilder()
-                .setClientId(clientId)
-                .setServerId(peerId)
-                .setGroupId(groupId)
-                .setCallId(callIds.incrementAndGet())
-                .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry.encode())))
-                .setType(RaftClientRequest.writeRequestType())
-                .build();
-        try {
-            return server.submitClientRequestAsync(request);
-        } catch (IOException | RuntimeException failed) {
-            return CompletableFuture.failedFuture(failed);
-        }
-    }
-
-    /** A reply that tells of a failure, as a failure. */
-    private static CompletableFuture<RaftClientReply> answer(CompletableFuture<RaftClientReply> reply) {
-        return reply.thenApply(done -> {
-            if (!done.isSuccess()) {
-                throw new CompletionException(done.getException());
-            }
-            return done;
-        });
     }
 
     /** Ratis's threads. Some of them fail when the log is closed under them. */
@@ -539,7 +472,7 @@ public final class RaftGroup implements ReplicaGroup {
                 onEvents(this::tell);
             }
         });
-        submit(next.term(), List.of(settings.noOp().get()), List.of(new Fates.Waiter(applied, 1)));
+        batches.submit(next.term(), List.of(settings.noOp().get()), List.of(new Fates.Waiter(applied, 1)));
     }
 
     private void endLeadership() {
@@ -576,6 +509,12 @@ public final class RaftGroup implements ReplicaGroup {
     /** Who leads, as far as this member knows. */
     public Optional<UUID> leader() {
         return Optional.ofNullable(info().getLeaderId()).map(RaftMember::idOf);
+    }
+
+    /** Returns the election timeout in effect. On the primary, it is the longest of the secondaries'. */
+    public long electionTimeoutMillis() {
+        election.configure(settings.electionTimeoutMillis().getAsLong());
+        return election.millis();
     }
 
     /** The latest term this member knows. */
@@ -634,40 +573,12 @@ public final class RaftGroup implements ReplicaGroup {
      * have caught up then. Fails if this member does not lead.
      */
     public CompletableFuture<Void> setMembers(List<RaftMember> members) {
-        SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder()
-                .setServersInNewConf(members.stream()
-                        .filter(RaftMember::votes)
-                        .map(RaftMember::peer)
-                        .toList())
-                .setListenersInNewConf(members.stream()
-                        .filter(member -> !member.votes())
-                        .map(RaftMember::peer)
-                        .toList())
-                .setMode(SetConfigurationRequest.Mode.SET_UNCONDITIONALLY)
-                .build();
-        SetConfigurationRequest request =
-                new SetConfigurationRequest(clientId, peerId, groupId, callIds.incrementAndGet(), arguments);
-        try {
-            return answer(server.setConfigurationAsync(request)).thenAccept(_ -> {});
-        } catch (IOException failed) {
-            return CompletableFuture.failedFuture(failed);
-        }
+        return client.setMembers(members);
     }
 
     /** Hands the leadership to another member that is caught up; to any, if none is named. */
     public CompletableFuture<Void> transfer(Optional<UUID> to, long timeoutMillis) {
-        TransferLeadershipRequest request = new TransferLeadershipRequest(
-                clientId,
-                peerId,
-                groupId,
-                callIds.incrementAndGet(),
-                to.map(id -> RaftPeerId.valueOf(id.toString())).orElse(null),
-                timeoutMillis);
-        try {
-            return answer(server.transferLeadershipAsync(request)).thenAccept(_ -> {});
-        } catch (IOException failed) {
-            return CompletableFuture.failedFuture(failed);
-        }
+        return client.transferLeadership(to, timeoutMillis);
     }
 
     /** Has this member not ask for votes for so long; with 0 it may again at once. */
@@ -713,23 +624,17 @@ public final class RaftGroup implements ReplicaGroup {
 
     /** Saves this member's state now, and cuts its log behind it. */
     public CompletableFuture<Void> save() {
-        SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
-                clientId,
-                peerId,
-                groupId,
-                callIds.incrementAndGet(),
-                settings.times().request() * 100);
-        return answer(server.snapshotManagementAsync(request)).thenAccept(_ -> {});
+        return client.takeCheckpoint(settings.times().request() * 100);
     }
 
     /** Whether what {@link #answer} gave says that nothing went wrong. */
     public static boolean isAnswer(byte[] answer) {
-        return answer.length > 0 && answer[0] == MemberRpc.OK;
+        return RaftMessages.isOk(answer);
     }
 
     /** Answers a call of another member. Never throws: what went wrong is in the answer. */
     public byte[] answer(byte[] request) {
-        return ((MemberRpc) server.getServerRpc()).answer(request);
+        return requests.handle(request);
     }
 
     @Override
@@ -742,6 +647,7 @@ public final class RaftGroup implements ReplicaGroup {
         }
         endLeadership();
         queue.end();
+        monitor.close();
         CacheEviction.stop(server, groupId);
         try {
             server.close();
@@ -753,18 +659,22 @@ public final class RaftGroup implements ReplicaGroup {
                     settings.name(),
                     failed);
         }
-        boolean interrupted = false;
-        for (Thread thread : new Thread[] {submitter, saver}) {
-            while (thread != null && thread.isAlive()) {
-                try {
-                    thread.join();
-                } catch (InterruptedException e) {
-                    interrupted = true;
-                }
-            }
-        }
+        join(submitter);
+        Optional.ofNullable(saver).ifPresent(RaftGroup::join);
         fates.unknown("this member is shutting down");
         events.shutdown();
+    }
+
+    /** Waits for a thread even if interrupted. */
+    static void join(Thread thread) {
+        boolean interrupted = false;
+        while (thread.isAlive()) {
+            try {
+                thread.join();
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
         if (interrupted) {
             Thread.currentThread().interrupt();
         }

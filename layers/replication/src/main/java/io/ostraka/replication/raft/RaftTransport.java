@@ -1,18 +1,31 @@
 package io.ostraka.replication.raft;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
 
-/** How the members of a group call each other. Safe for many threads. */
-@FunctionalInterface
+/** Carries requests to another member's {@link RaftGroup#answer}. Thread-safe. */
+@NullMarked
 public interface RaftTransport {
     /**
-     * Sends a request to another member's {@link RaftGroup#answer} and waits for what it returns.
+     * Sends a small request and waits for its reply. It does not queue behind a channel's requests.
      *
-     * @param member whom
-     * @param address {@code host:port} of the member when the set was told of it, the one clients use too
-     * @param timeoutMillis within which an answer must have come
-     * @throws IOException if none came, or the other end failed
+     * @param address the member's {@code host:port} in the Raft configuration
+     * @throws ConnectException if no process listens there
      */
     byte[] call(UUID member, String address, byte[] request, long timeoutMillis) throws IOException;
+
+    Channel open(UUID member, String address) throws IOException;
+
+    /** Delivers requests in order, without waiting for earlier replies. Thread-safe. */
+    interface Channel extends AutoCloseable {
+        /** Sends a request. It blocks while the network is congested. */
+        CompletableFuture<byte[]> send(byte[] request);
+
+        /** Fails the requests that have no reply. */
+        @Override
+        void close();
+    }
 }

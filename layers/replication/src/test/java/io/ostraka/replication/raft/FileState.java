@@ -1,6 +1,7 @@
 package io.ostraka.replication.raft;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
@@ -15,6 +16,7 @@ import java.util.UUID;
 
 /** Keeps the texts it was given, in order, in a file that outlives a group. */
 final class FileState implements ReplicatedState {
+    static final List<String> TABLES = List.of("1.sst", "2.sst", "3.sst", "4.sst");
     private static final String FILE = "state";
 
     private final Path file;
@@ -108,6 +110,9 @@ final class FileState implements ReplicatedState {
     public synchronized void save(Path folder) {
         try {
             Files.createDirectories(folder);
+            for (String table : TABLES) {
+                Files.writeString(folder.resolve(table), table);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -117,6 +122,7 @@ final class FileState implements ReplicatedState {
 
     @Override
     public synchronized void restore(Path folder) {
+        TABLES.forEach(table -> assertThat(folder.resolve(table)).hasContent(table));
         read(folder.resolve(FILE));
         restores++;
     }

@@ -17,19 +17,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
+@Execution(ExecutionMode.CONCURRENT)
 class RaftGroupTest {
     private static final UUID INCARNATION = new UUID(7, 7);
     /** Longer than a busy machine keeps a thread waiting: who leads, leads until a test ends it. */
@@ -56,7 +63,8 @@ class RaftGroupTest {
         }
 
         RaftGroup.Settings settings() {
-            RaftTransport transport = (member, _, request, _) -> call(id, member, request);
+            RaftTransport transport = new DirectTransport((member, request) ->
+                    call(id, member, nodes.containsKey(member) ? intercept.deliver(member, request) : request));
             return new RaftGroup.Settings(
                     "test" + id.getLeastSignificantBits(),
                     id,
@@ -65,7 +73,8 @@ class RaftGroupTest {
                     () -> new byte[0],
                     transport,
                     ReplicationLimits.DEFAULT,
-                    TIMES,
+                    times,
+                    () -> electionTimeout,
                     new RaftLimits(1_000_000, checkpointBytes, kept, (long) kept << 20, 4 << 20),
                     Clock.SYSTEM,
                     Ids.system());
@@ -99,6 +108,9 @@ class RaftGroupTest {
 
     private final Map<UUID, Node> nodes = new ConcurrentHashMap<>();
     private int kept = 10_000;
+    private RaftTimes times = TIMES;
+    private volatile long electionTimeout;
+    private volatile DirectTransport.Delivery intercept = (_, request) -> request;
     private long checkpointBytes = 1L << 40;
     private final Set<UUID> cut = ConcurrentHashMap.newKeySet();
 
@@ -180,6 +192,72 @@ class RaftGroupTest {
         }
         until(() -> all.stream().allMatch(node -> node.state.texts().size() == 1000));
         all.forEach(node -> assertThat(node.state.texts()).isEqualTo(texts));
+    }
+
+    @Test
+    void heartbeatsPassEntriesThatAreStillInTransit() throws Exception {
+        Node leader = leader(three());
+        CompletableFuture<Boolean> arrived = new CompletableFuture<>();
+        AtomicInteger inTransit = new AtomicInteger();
+        AtomicInteger heartbeats = new AtomicInteger();
+        intercept = (_, request) -> {
+            if (request.length > 10_000) {
+                inTransit.incrementAndGet();
+                arrived.join();
+            } else if (inTransit.get() >= 2 && heartbeats.incrementAndGet() == 6) {
+                arrived.complete(true);
+            }
+            return request;
+        };
+        write(leader, "x".repeat(100_000));
+        assertThat(heartbeats).hasValueGreaterThanOrEqualTo(6);
+    }
+
+    @Test
+    void aConfiguredTimeoutOutlastsAPartitionAndCanBeLowered() throws Exception {
+        times = RaftTimes.DEFAULT;
+        electionTimeout = 600_000;
+        List<Node> all = three();
+        Node leader = leader(all);
+        write(leader, "before");
+        Leadership term = leadership(leader);
+        AtomicInteger lost = new AtomicInteger();
+        intercept = (_, request) -> {
+            lost.incrementAndGet();
+            return request;
+        };
+        cut.add(leader.id);
+        // At most 40 requests a second are retried, so this passes each of Ratis's own timeouts.
+        until(() -> lost.get() > 130);
+        assertThat(term.isOver()).isFalse();
+        assertThat(all).allMatch(node -> node.group.term() == term.term());
+        electionTimeout = 1;
+        until(() -> term.isOver() && all.stream().anyMatch(node -> node.group.term() > term.term()));
+    }
+
+    @Test
+    void anInterruptedCheckpointTransferKeepsItsCompleteTables() throws Exception {
+        kept = 0;
+        Queue<String> delivered = new ConcurrentLinkedQueue<>();
+        Set<String> broken = ConcurrentHashMap.newKeySet();
+        intercept = (_, request) -> {
+            if (request[0] == RaftMessages.SNAPSHOT) {
+                var chunk = InstallSnapshotRequestProto.parseFrom(RaftMessages.body(request))
+                        .getSnapshotChunk();
+                String file = chunk.getFileChunks(0).getFilename();
+                if (broken.contains(chunk.getRequestId()) || (broken.isEmpty() && delivered.size() == 2)) {
+                    broken.add(chunk.getRequestId());
+                    throw new IOException("connection reset");
+                }
+                if (file.endsWith(".sst")) {
+                    delivered.add(file);
+                }
+            }
+            return request;
+        };
+        assertThat(restoresOfAMemberThatWasAway()).isOne();
+        assertThat(broken).hasSize(1);
+        assertThat(delivered).hasSize(FileState.TABLES.size()).doesNotHaveDuplicates();
     }
 
     @Test

@@ -243,6 +243,14 @@ public final class ClusterClient implements AutoCloseable {
         }
     }
 
+    /** Opens a connection for pipelined requests. The caller closes it. */
+    public OrderedConnection connectOrdered(String address) {
+        Deadline never = Deadline.never(parts.clock());
+        return new OrderedConnection(
+                PeerConnection.connect(address, parts, readers, never, true),
+                command -> dressed("admin", command, never, User.CLUSTER));
+    }
+
     /** Closes the cursor of a reply that will not be used. */
     public void discard(String address, RawDocument reply) {
         peer(address).closeCursor(reply);

@@ -165,7 +165,7 @@ final class Peer {
                             "the connection to %s is closed: this process is shutting down", address);
                 }
                 if (connection == null || !connection.isOpen()) {
-                    connection = PeerConnection.connect(address, parts, readers, deadline);
+                    connection = PeerConnection.connect(address, parts, readers, deadline, false);
                     created.increment();
                 }
                 return connection;

@@ -57,8 +57,9 @@ final class PeerConnection {
         this.link = link;
     }
 
-    /** Connects and proves on both ends that they have the cluster's key. */
-    static PeerConnection connect(String address, ClusterClient.Parts parts, ReaderThreads readers, Deadline deadline) {
+    /** Connects and proves on both ends that they have the cluster's key. The other end runs the requests of an {@code ordered} connection one by one. */
+    static PeerConnection connect(
+            String address, ClusterClient.Parts parts, ReaderThreads readers, Deadline deadline, boolean ordered) {
         Deadline connects = deadline.atMost(parts.limits().connects().toMillis());
         Link link;
         try {
@@ -71,7 +72,8 @@ final class PeerConnection {
         PeerConnection connection = new PeerConnection(address, link);
         readers.start("answers from " + address, connection::read);
         try {
-            byte[] unused = ClientHandshake.shakeHands(address, parts, false, body -> connection.await(body, connects));
+            byte[] unused =
+                    ClientHandshake.shakeHands(address, parts, ordered, body -> connection.await(body, connects));
             return connection;
         } catch (RuntimeException failed) {
             connection.close();

@@ -8,6 +8,8 @@ import io.ostraka.node.set.MemberState;
 import io.ostraka.node.set.ReplicaSet;
 import io.ostraka.node.set.SetConfig;
 import io.ostraka.node.view.Views;
+import io.ostraka.replication.raft.RaftGroup;
+import io.ostraka.replication.raft.RaftTimes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +70,12 @@ public final class ReplicaSetStatus {
                 .append("term", new BsonInt64(set.term()))
                 .append("syncSourceHost", new BsonString(syncSource()))
                 .append("syncSourceId", new BsonInt32(idOf(syncSource(), config)))
-                .append("heartbeatIntervalMillis", new BsonInt64(2000))
+                .append("heartbeatIntervalMillis", new BsonInt64(RaftTimes.DEFAULT.heartbeat()))
+                .append(
+                        "electionTimeoutMillis",
+                        new BsonInt64(set.raft()
+                                .map(RaftGroup::electionTimeoutMillis)
+                                .orElse(Math.max(RaftTimes.DEFAULT.electionMin(), config.electionTimeoutMillis()))))
                 .append("majorityVoteCount", new BsonInt32(config.majority()))
                 .append("writeMajorityCount", new BsonInt32(config.majority()))
                 .append("votingMembersCount", new BsonInt32(voters))

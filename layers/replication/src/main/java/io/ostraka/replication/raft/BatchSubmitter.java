@@ -1,0 +1,96 @@
+package io.ostraka.replication.raft;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.replication.Fate;
+import io.ostraka.replication.ProposalQueue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes proposals from the queue in batches, and submits them to Ratis as log entries. Thread-safe. */
+@NullMarked
+final class BatchSubmitter implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(BatchSubmitter.class);
+
+    private final RatisClient client;
+    private final ProposalQueue queue;
+    private final Fates fates;
+    private final SendWindow window;
+    private final long origin;
+    private final Supplier<CommandException> notPrimary;
+    private final AtomicLong batches = new AtomicLong();
+
+    /** {@code origin} distinguishes this process's batches from all others. */
+    BatchSubmitter(
+            RatisClient client,
+            ProposalQueue queue,
+            Fates fates,
+            SendWindow window,
+            long origin,
+            Supplier<CommandException> notPrimary) {
+        this.client = client;
+        this.queue = queue;
+        this.fates = fates;
+        this.window = window;
+        this.origin = origin;
+        this.notPrimary = notPrimary;
+    }
+
+    @Override
+    public void run() {
+        for (boolean last = false; !last; ) {
+            // Proposals that arrive while the log is busy join this batch.
+            window.await();
+            List<ProposalQueue.Pending> batch = new ArrayList<>();
+            last = queue.take(batch);
+            batch.removeIf(this::rejectIfTermEnded);
+            if (!batch.isEmpty()) {
+                submit(
+                        batch.getFirst().under().term(),
+                        batch.stream()
+                                .flatMap(pending -> pending.proposals().stream())
+                                .toList(),
+                        batch.stream()
+                                .map(pending -> new Fates.Waiter(
+                                        pending.fate(), pending.proposals().size()))
+                                .toList());
+            }
+        }
+    }
+
+    private boolean rejectIfTermEnded(ProposalQueue.Pending pending) {
+        boolean ended = pending.under().isOver();
+        if (ended) {
+            pending.fate().complete(new Fate.Refused(notPrimary.get()));
+        }
+        return ended;
+    }
+
+    void submit(long term, List<byte[]> proposals, List<Fates.Waiter> waiters) {
+        List<RaftEntry> entries =
+                RaftEntry.of(term, origin, batches.incrementAndGet(), proposals, RaftConfig.PART_BYTES);
+        RaftEntry.Batch batch = entries.getFirst().batch();
+        fates.add(batch, term, waiters);
+        for (RaftEntry entry : entries) {
+            int size = entry.body().length;
+            window.await();
+            window.sent(size);
+            var _ = client.append(entry).whenComplete((_, failure) -> {
+                window.ended(size);
+                if (entries.size() == 1 && failure instanceof ResourceUnavailableException) {
+                    fates.refused(
+                            batch, ErrorCode.TEMPORARILY_UNAVAILABLE.because("the replica set is too busy; try again"));
+                } else if (failure != null) {
+                    // A majority may still have the batch, so its outcome stays open.
+                    LOG.debug("Ratis did not confirm a batch", failure);
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package io.ostraka.replication.raft;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.NullMarked;
+
+/** The election timeout in effect: the configured one, or one that the leader derives from each link's delay. Thread-safe. */
+@NullMarked
+final class ElectionTimeout {
+    private static final long MAX_ADAPTIVE_MILLIS = 10_000;
+
+    private final RaftTimes times;
+    private final Map<RaftPeerId, LinkDelay> followers = new ConcurrentHashMap<>();
+    private volatile long configuredMillis;
+    private volatile long fromLeaderMillis;
+
+    ElectionTimeout(RaftTimes times) {
+        this.times = times;
+    }
+
+    /** Sets a fixed timeout, or with 0 the adaptive one. */
+    void configure(long millis) {
+        configuredMillis = millis;
+    }
+
+    boolean isAdaptive() {
+        return configuredMillis == 0;
+    }
+
+    void receivedFromLeader(long millis) {
+        fromLeaderMillis = millis;
+    }
+
+    void add(RaftPeerId follower, LinkDelay delay) {
+        followers.put(follower, delay);
+    }
+
+    void remove(RaftPeerId follower, LinkDelay delay) {
+        followers.remove(follower, delay);
+    }
+
+    /** Returns a follower's own timeout, or on the leader the longest of its followers'. */
+    long millis() {
+        return followers.values().stream().mapToLong(this::millis).max().orElseGet(() -> effective(fromLeaderMillis));
+    }
+
+    long millis(LinkDelay link) {
+        return effective(link.toleranceMillis());
+    }
+
+    private long effective(long adaptive) {
+        long configured = configuredMillis;
+        return Math.max(times.electionMin(), configured > 0 ? configured : Math.min(adaptive, MAX_ADAPTIVE_MILLIS));
+    }
+
+    /** Returns how long to wait for a member's reply to a small request. */
+    long requestMillis(RaftPeerId member) {
+        LinkDelay link = followers.get(member);
+        return times.request() + (link == null ? 0 : Math.min(link.toleranceMillis(), MAX_ADAPTIVE_MILLIS));
+    }
+
+    /** Returns the round trip to the most distant follower. */
+    long roundTripNanos() {
+        long longest = 0;
+        for (LinkDelay link : followers.values()) {
+            longest = Math.max(longest, link.roundTripNanos());
+        }
+        return longest;
+    }
+}

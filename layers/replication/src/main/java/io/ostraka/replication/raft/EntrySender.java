@@ -1,0 +1,134 @@
+package io.ostraka.replication.raft;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.NullMarked;
+
+/** Pipelines log entries to a follower over one channel. The follower's next index counts acknowledged entries only. Not thread-safe. */
+@NullMarked
+final class EntrySender {
+    private static final int MAX_REQUEST_BYTES = 1 << 20;
+
+    /** A request for the entries from {@code first} up to, but excluding, {@code end}. */
+    private record Sent(long first, long end, CompletableFuture<AppendEntriesReplyProto> reply) {}
+
+    private final PipelinedAppender appender;
+    private final FollowerInfo follower;
+    private final FollowerChannel channel;
+    private final RaftContext context;
+    private final Deque<Sent> inFlight = new ArrayDeque<>();
+
+    /** Whether the last request was accepted. Until one is, requests go one by one to find where the logs agree. */
+    private boolean matched;
+
+    EntrySender(PipelinedAppender appender, FollowerChannel channel, RaftContext context) {
+        this.appender = appender;
+        this.channel = channel;
+        this.context = context;
+        follower = appender.getFollower();
+    }
+
+    boolean isIdle() {
+        return inFlight.isEmpty();
+    }
+
+    /** Sends a request if one is due and allowed, and returns how long to wait unless an entry or a reply arrives. */
+    long send() throws IOException {
+        long first = isIdle() ? follower.getNextIndex() : inFlight.getLast().end();
+        if (first >= appender.getRaftLog().getNextIndex() && !(isIdle() && appender.takeProbe())) {
+            return Long.MAX_VALUE;
+        }
+        long delay = matched || isIdle() ? channel.window().delayNanos() : Long.MAX_VALUE;
+        if (delay > 0) {
+            return delay;
+        }
+        TermIndex previous = appender.getPrevious(first);
+        if (previous == null && first > RaftLog.LEAST_VALID_LOG_INDEX && first != follower.getSnapshotIndex() + 1) {
+            throw new IOException("The log no longer has entry " + (first - 1));
+        }
+        List<LogEntryProto> entries = read(first);
+        var request = appender.getLeaderState()
+                .newAppendEntriesRequestProto(follower, entries, previous, CallId.getAndIncrement());
+        // After a step-down, the log can hold another leader's entries.
+        if (appender.isRunning()) {
+            long end = first + entries.size();
+            var reply = channel.send(
+                            RaftMessages.APPEND, request, context.election().requestMillis(follower.getId()))
+                    .thenApply(bytes -> acknowledge(first, end, bytes));
+            inFlight.add(new Sent(first, end, reply));
+            var _ = reply.whenComplete((_, _) -> appender.notifyLogAppender());
+        }
+        return 0;
+    }
+
+    private List<LogEntryProto> read(long first) throws IOException {
+        RaftLog log = appender.getRaftLog();
+        List<LogEntryProto> entries = new ArrayList<>();
+        int bytes = 0;
+        for (long index = first; index < log.getNextIndex() && bytes < MAX_REQUEST_BYTES; index++) {
+            LogEntryProto entry = log.get(index);
+            if (entry == null) {
+                throw new IOException("The log no longer has entry " + index);
+            }
+            entries.add(entry);
+            bytes += entry.getSerializedSize();
+        }
+        return entries;
+    }
+
+    /** Runs on the channel's thread, so that a commit does not wait while the sender is blocked. */
+    private AppendEntriesReplyProto acknowledge(long first, long end, byte[] bytes) {
+        AppendEntriesReplyProto reply;
+        try {
+            reply = AppendEntriesReplyProto.parseFrom(RaftMessages.checked(bytes));
+        } catch (IOException e) {
+            throw new CompletionException(e);
+        }
+        appender.madeProgress();
+        if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
+            // An empty request does not wait for a sync, but committed entries are synced.
+            follower.updateMatchIndex(end > first ? end - 1 : Math.min(end - 1, reply.getFollowerCommit()));
+            appender.getLeaderState().onFollowerSuccessAppendEntries(follower);
+        }
+        return reply;
+    }
+
+    /** Handles the replies that have arrived. */
+    void receive() throws IOException {
+        while (!isIdle() && inFlight.getFirst().reply().isDone()) {
+            Sent sent = inFlight.remove();
+            AppendEntriesReplyProto reply = FollowerChannel.await(sent.reply());
+            switch (reply.getResult()) {
+                case SUCCESS -> {
+                    matched = true;
+                    follower.updateNextIndex(sent.end());
+                }
+                case INCONSISTENCY -> rewind(reply.getNextIndex());
+                case NOT_LEADER, UNRECOGNIZED -> {
+                    appender.onFollowerTerm(reply.getTerm());
+                    throw new IOException("The follower is in term " + reply.getTerm());
+                }
+            }
+            context.retention().replicating(follower.getId().toString(), follower.getNextIndex() - 1);
+        }
+    }
+
+    private void rewind(long requested) throws IOException {
+        matched = false;
+        while (!isIdle()) {
+            var _ = FollowerChannel.await(inFlight.remove().reply());
+        }
+        follower.setNextIndex(Math.min(requested, appender.getRaftLog().getNextIndex()));
+    }
+}

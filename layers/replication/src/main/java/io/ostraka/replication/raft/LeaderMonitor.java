@@ -1,0 +1,126 @@
+package io.ostraka.replication.raft;
+
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a follower wait for the {@link ElectionTimeout}. Ratis's own timeout is fixed, so during the difference this repeats
+ * the leader's last heartbeat to it. Raft tolerates duplicated messages. Thread-safe.
+ */
+@NullMarked
+final class LeaderMonitor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderMonitor.class);
+
+    private record Contact(AppendEntriesRequestProto heartbeat, long nanos) {}
+
+    private final RaftServer server;
+    private final RaftContext context;
+    private final LongSupplier configuredMillis;
+    private final AtomicReference<@Nullable Contact> last = new AtomicReference<>();
+    private final AtomicBoolean probing = new AtomicBoolean();
+    private final Thread thread;
+    private volatile boolean closed;
+
+    LeaderMonitor(String name, RaftServer server, RaftContext context, LongSupplier configuredMillis) {
+        this.server = server;
+        this.context = context;
+        this.configuredMillis = configuredMillis;
+        thread = Thread.ofPlatform().daemon().name("leader-monitor-" + name).unstarted(this::run);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    void received(AppendEntriesRequestProto request) {
+        if (request.getServerRequest().getTimeoutMs() > 0) {
+            context.election().receivedFromLeader(request.getServerRequest().getTimeoutMs());
+        }
+        last.set(new Contact(
+                AppendEntriesRequestProto.newBuilder()
+                        .setServerRequest(request.getServerRequest())
+                        .setLeaderTerm(request.getLeaderTerm())
+                        .setInitializing(request.getInitializing())
+                        .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
+                        .build(),
+                context.clock().nanos()));
+    }
+
+    /** Stops waiting for the last leader. */
+    void forget() {
+        last.set(null);
+    }
+
+    private void run() {
+        while (!closed) {
+            try {
+                check();
+                context.election().configure(configuredMillis.getAsLong());
+            } catch (IOException | RuntimeException e) {
+                // The store is being replaced, or the member has left the group.
+                LOG.debug("Cannot extend the election timeout", e);
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(context.times().electionMin() / 4));
+        }
+    }
+
+    private void check() throws IOException {
+        Contact contact = last.get();
+        if (contact == null) {
+            return;
+        }
+        long silence = TimeUnit.NANOSECONDS.toMillis(context.clock().nanos() - contact.nanos());
+        long fixed = context.times().electionMin();
+        if (silence > fixed / 2
+                && silence < context.election().millis() - fixed
+                && context.files().beginWrite()) {
+            try {
+                if (server.appendEntries(contact.heartbeat()).getResult()
+                        == AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
+                    last.compareAndSet(contact, null);
+                } else if (context.election().isAdaptive()) {
+                    forgetIfStopped(contact);
+                }
+            } finally {
+                context.files().endWrite();
+            }
+        }
+    }
+
+    /** A leader whose port is closed is not slow, so its failover does not back off. */
+    private void forgetIfStopped(Contact contact) {
+        if (probing.compareAndSet(false, true)) {
+            Thread.startVirtualThread(() -> {
+                try {
+                    if (((MemberRpc) server.getServerRpc())
+                            .isStopped(RaftPeerId.valueOf(
+                                    contact.heartbeat().getServerRequest().getRequestorId()))) {
+                        last.compareAndSet(contact, null);
+                    }
+                } finally {
+                    probing.set(false);
+                }
+            });
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        LockSupport.unpark(thread);
+        RaftGroup.join(thread);
+    }
+}

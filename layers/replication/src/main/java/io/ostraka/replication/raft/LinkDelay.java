@@ -1,0 +1,40 @@
+package io.ostraka.replication.raft;
+
+import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.NullMarked;
+
+/** The delays of the latest heartbeats to one follower. Thread-safe. */
+@NullMarked
+final class LinkDelay {
+    private static final int SAMPLES = 64;
+
+    /** Leaves time for several TCP retransmissions, and for the queue that a transfer builds. */
+    private static final int ROUND_TRIPS = 30;
+
+    private static final int PEAK_FACTOR = 3;
+
+    private final long[] samples = new long[SAMPLES];
+    private long count;
+    private volatile long roundTripNanos;
+    private volatile long peakNanos;
+
+    synchronized void add(long nanos) {
+        samples[(int) (count++ % SAMPLES)] = nanos;
+        long[] sorted = Arrays.copyOf(samples, (int) Math.min(count, SAMPLES));
+        Arrays.sort(sorted);
+        roundTripNanos = sorted[0];
+        // One late reply was an outage, which must not delay the next failover.
+        peakNanos = sorted[Math.max(0, sorted.length - 2)];
+    }
+
+    /** Returns the round trip without queueing, or 0 before the first reply. */
+    long roundTripNanos() {
+        return roundTripNanos;
+    }
+
+    /** Returns how long a working link of this kind can be silent. */
+    long toleranceMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(ROUND_TRIPS * roundTripNanos + PEAK_FACTOR * peakNanos);
+    }
+}

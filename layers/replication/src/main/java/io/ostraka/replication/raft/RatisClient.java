@@ -1,0 +1,93 @@
+package io.ostraka.replication.raft;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.jspecify.annotations.NullMarked;
+
+/** Sends client requests to this member's own Ratis server. An unsuccessful reply fails the future. Thread-safe. */
+@NullMarked
+final class RatisClient {
+    private interface Call {
+        CompletableFuture<RaftClientReply> send(long callId) throws IOException;
+    }
+
+    private final RaftServer server;
+    private final RaftGroupId group;
+    private final ClientId client = ClientId.randomId();
+    private final AtomicLong callIds = new AtomicLong();
+
+    RatisClient(RaftServer server, RaftGroupId group) {
+        this.server = server;
+        this.group = group;
+    }
+
+    CompletableFuture<Void> append(RaftEntry entry) {
+        return call(id -> server.submitClientRequestAsync(RaftClientRequest.newBuilder()
+                .setClientId(client)
+                .setServerId(server.getId())
+                .setGroupId(group)
+                .setCallId(id)
+                .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry.encode())))
+                .setType(RaftClientRequest.writeRequestType())
+                .build()));
+    }
+
+    CompletableFuture<Void> setMembers(List<RaftMember> members) {
+        SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder()
+                .setServersInNewConf(members.stream()
+                        .filter(RaftMember::votes)
+                        .map(RaftMember::peer)
+                        .toList())
+                .setListenersInNewConf(members.stream()
+                        .filter(member -> !member.votes())
+                        .map(RaftMember::peer)
+                        .toList())
+                .setMode(SetConfigurationRequest.Mode.SET_UNCONDITIONALLY)
+                .build();
+        return call(id -> server.setConfigurationAsync(
+                new SetConfigurationRequest(client, server.getId(), group, id, arguments)));
+    }
+
+    CompletableFuture<Void> transferLeadership(Optional<UUID> to, long timeoutMillis) {
+        return call(id -> server.transferLeadershipAsync(new TransferLeadershipRequest(
+                client,
+                server.getId(),
+                group,
+                id,
+                to.map(member -> RaftPeerId.valueOf(member.toString())).orElse(null),
+                timeoutMillis)));
+    }
+
+    CompletableFuture<Void> takeCheckpoint(long timeoutMillis) {
+        return call(id -> server.snapshotManagementAsync(
+                SnapshotManagementRequest.newCreate(client, server.getId(), group, id, timeoutMillis)));
+    }
+
+    private CompletableFuture<Void> call(Call call) {
+        try {
+            return call.send(callIds.incrementAndGet()).thenAccept(reply -> {
+                if (!reply.isSuccess()) {
+                    throw new CompletionException(reply.getException());
+                }
+            });
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+}
