@@ -8,6 +8,7 @@ import io.ostraka.bench.micro.RoutingMemory;
 import io.ostraka.bench.moves.DrainBench;
 import io.ostraka.bench.moves.MovesBench;
 import io.ostraka.bench.moves.ReshardBench;
+import io.ostraka.bench.network.NetworkBench;
 import io.ostraka.bench.processes.BackupBench;
 import io.ostraka.bench.processes.HedgingBench;
 import io.ostraka.bench.processes.SamplingBench;
@@ -35,6 +36,7 @@ public final class Main {
                    ostraka bench transactions DIR [WARM_UP [WORKLOAD ...]]  transfers and ordered inserts beside the MongoDB in DIR
                    ostraka bench security [DIR]        the cost of access control and TLS, here or on the MongoDB in DIR
                    ostraka bench backup DIR [MB]  backup and restore beside the database tools in DIR
+                   ostraka bench network MS MBIT LOSS [DIR]  a cluster across slow links, or the MongoDB in DIR; needs root
                    ostraka bench hedging               read p99 with one slow secondary
                    ostraka bench streams [INSERTS]      how soon change streams tell of a write
                    ostraka bench lab [DOCUMENTS]        the shard key lab ranks 20 keys
@@ -65,6 +67,7 @@ public final class Main {
             case "security" -> SecurityBench.run(Arrays.stream(rest).findFirst().map(Path::of));
             case "compare", "concurrent", "contention", "rebalance" -> CompareCommand.run(what, Arrays.asList(rest));
             case "backup" -> BackupBench.run(Arrays.asList(rest));
+            case "network" -> NetworkBench.run(Arrays.asList(rest));
             case "hedging" -> HedgingBench.run();
             case "scale" -> ScaleBench.run();
             case "lab" -> LabBench.candidates(rest.length == 0 ? 100_000 : Integer.parseInt(rest[0]));

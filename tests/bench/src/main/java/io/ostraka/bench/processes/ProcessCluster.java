@@ -109,13 +109,21 @@ public final class ProcessCluster implements AutoCloseable {
         return name + "/" + String.join(",", hosts);
     }
 
-    private MongoClient connect(String prefix) {
+    /** Returns a client for the hosts and options of a connection string, which end with {@code ?} or {@code &}. */
+    public MongoClient connect(String prefix) {
         clients.add(MongoClients.create("mongodb://" + prefix + "serverSelectionTimeoutMS=120000"));
         return clients.getLast();
     }
 
     /** Starts a process and returns its address. */
     public String spawn(String program, List<String> options) throws IOException {
+        return spawn(program, options, new Host("127.0.0.1", List.of()));
+    }
+
+    /** An IP address, and the command that runs a program there. */
+    public record Host(String address, List<String> runner) {}
+
+    public String spawn(String program, List<String> options, Host host) throws IOException {
         int port;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
@@ -125,14 +133,15 @@ public final class ProcessCluster implements AutoCloseable {
                         ? List.of(path.resolve(program).toString())
                         : List.of(path.toString(), program))
                 .orElseGet(() -> List.of(System.getProperty("ostraka.launcher", "./ostraka"), program)));
-        command.addAll(List.of("--port", Integer.toString(port), "--bind_ip", "127.0.0.1"));
+        command.addAll(List.of("--port", Integer.toString(port), "--bind_ip", host.address()));
+        command.addAll(0, host.runner());
         command.addAll(options);
         ProcessBuilder builder = new ProcessBuilder(command);
 
         processes.add(builder.redirectErrorStream(true)
                 .redirectOutput(directory.resolve(port + ".log").toFile())
                 .start());
-        return "127.0.0.1:" + port;
+        return host.address() + ":" + port;
     }
 
     @Override
