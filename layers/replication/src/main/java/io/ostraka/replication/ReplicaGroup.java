@@ -39,6 +39,11 @@ public interface ReplicaGroup extends AutoCloseable {
         return false;
     }
 
+    /** Whether a commit can take a long round trip, so that larger proposals are faster. */
+    default boolean isDistant() {
+        return false;
+    }
+
     /** Returns the error that stopped replication on this member. It stays stopped until it is restarted. */
     default Optional<Throwable> failure() {
         return Optional.empty();

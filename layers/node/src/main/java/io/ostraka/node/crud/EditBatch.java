@@ -23,6 +23,7 @@ import io.ostraka.node.write.Term;
 import io.ostraka.node.write.UniqueCheck;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
+import io.ostraka.query.execute.Execution;
 import io.ostraka.query.execute.Row;
 import io.ostraka.storage.Overlay;
 import java.util.ArrayList;
@@ -38,19 +39,22 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the leading single-document statements of a batch into one proposal, so that they share a disk sync. It
+ * Combines the leading statements of a batch into one proposal, so that they share a disk sync. It
  * evaluates them in order on a snapshot that shows their own writes, then locks and validates their documents. It stops
- * before a statement that fails, conflicts or needs another shard; that statement runs alone. Single-use.
+ * before a statement that fails, conflicts, is large or needs another shard; that statement runs alone. Single-use.
  */
 @NullMarked
 final class EditBatch {
     /** Slow statements gain nothing from a shared sync, and their snapshot would grow stale. */
     private static final long MAX_EVALUATION_NANOS = 50_000_000;
 
+    /** A statement with more documents is worth a proposal of its own. */
+    private static final int MAX_STATEMENT_DOCUMENTS = 200;
+
     /** A version of a document. */
     private record Image(RawDocument document, List<DocumentKeys> keys, Optional<byte[]> shardKey) {}
 
-    /** An evaluated statement. It has no ID if nothing matched. */
+    /** The evaluated edit of one document. It has no ID if nothing matched. */
     private record Step(
             Edit edit,
             EditOutcome outcome,
@@ -61,8 +65,26 @@ final class EditBatch {
             return id != null && (before == null || outcome.modified() > 0);
         }
 
+        boolean inserts() {
+            return id != null && before == null;
+        }
+
         Image image() {
             return Objects.requireNonNull(after == null ? before : after);
+        }
+    }
+
+    /** An evaluated statement, which joins the proposal whole or not at all. */
+    private record Evaluated(boolean multi, List<Step> steps) {
+        EditOutcome outcome() {
+            return multi
+                    ? new EditOutcome(
+                            steps.size(),
+                            steps.stream().filter(Step::writes).count(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty())
+                    : steps.getFirst().outcome();
         }
     }
 
@@ -126,24 +148,23 @@ final class EditBatch {
             if (!statements.stream().allMatch(each -> each.edit().frees())) {
                 parts.proposer().checkDisk();
             }
-            List<Step> steps = speculate(term, collection, statements);
-            if (steps.stream().anyMatch(step -> isRetryableUpsert(collection, step))) {
+            List<Evaluated> evaluated = speculate(term, collection, statements);
+            if (evaluated.stream().anyMatch(each -> excludesMigrations(collection, each))) {
                 locks.manyDocuments(collection.ident(), term.nextMany());
             }
-            lock(collection, steps, locks);
+            lock(
+                    collection,
+                    evaluated.stream().flatMap(each -> each.steps().stream()).toList(),
+                    locks);
             View view = present.get(); // Includes writes that held these locks earlier.
             Set<RecordId> validated = new HashSet<>();
             try (UniqueCheck unique = UniqueCheck.of(view, collection)) {
-                for (Step step : steps) {
-                    if (step.id() != null && !isValid(view, collection, step, validated.add(step.id()))) {
+                for (Evaluated statement : evaluated) {
+                    if (!isValid(view, collection, statement, validated)) {
                         break;
                     }
-                    if (step.writes()) {
-                        write(unique, outcomes.size(), step);
-                    } else {
-                        recorded.idle(outcomes.size(), step.outcome());
-                    }
-                    outcomes.add(step.outcome());
+                    write(unique, outcomes.size(), statement);
+                    outcomes.add(statement.outcome());
                 }
             }
         } catch (CommandException runsAlone) {
@@ -152,18 +173,18 @@ final class EditBatch {
         return outcomes;
     }
 
-    private List<Step> speculate(Term term, CollectionEntry collection, List<Editor.One> statements) {
+    private List<Evaluated> speculate(Term term, CollectionEntry collection, List<Editor.One> statements) {
         View stored = present.get();
         Optional<CollectionEntry> seen = stored.find(namespace);
         parts.checkWrite(operation, namespace, seen);
-        List<Step> steps = new ArrayList<>();
+        List<Evaluated> evaluated = new ArrayList<>();
         if (seen.isEmpty()
                 || seen.get().ident() != collection.ident()
                 || !seen.get()
                         .ownership()
                         .map(Ownership::key)
                         .equals(collection.ownership().map(Ownership::key))) {
-            return steps;
+            return evaluated;
         }
         seen.get().checkIsCollection();
         Overlay overlay = new Overlay();
@@ -173,20 +194,25 @@ final class EditBatch {
         try {
             for (Editor.One statement : statements) {
                 CollectionEntry current = view.catalog().get(namespace);
-                Step step = step(term, view, current, statement);
-                if (step.writes() && step.before() == null && current.capped().isPresent()) {
+                List<Step> steps = statement.multi()
+                        ? steps(view, current, statement)
+                        : List.of(step(term, view, current, statement));
+                if (steps == null
+                        || (current.capped().isPresent() && steps.stream().anyMatch(Step::inserts))) {
                     break;
                 }
-                steps.add(step);
-                long written = 0;
-                if (step.writes()) {
-                    ChangeList own = rows(current, step);
-                    view = view.with(LaidChanges.lay(own.soFar(), overlay, view.catalog()));
-                    written = own.bytes();
+                evaluated.add(new Evaluated(statement.multi(), steps));
+                for (Step step : steps) {
+                    long written = 0;
+                    if (step.writes()) {
+                        ChangeList own = rows(view.catalog().get(namespace), step);
+                        view = view.with(LaidChanges.lay(own.soFar(), overlay, view.catalog()));
+                        written = own.bytes();
+                    }
+                    bytes += Math.max(
+                            written,
+                            step.before() == null ? 0 : step.before().document().size());
                 }
-                bytes += Math.max(
-                        written,
-                        step.before() == null ? 0 : step.before().document().size());
                 if (bytes > WriteLimits.PROPOSAL_BYTES || parts.clock().nanos() - start > MAX_EVALUATION_NANOS) {
                     break;
                 }
@@ -194,7 +220,7 @@ final class EditBatch {
         } catch (CommandException runsAlone) {
             operation.checkAlive();
         }
-        return steps;
+        return evaluated;
     }
 
     private Step step(Term term, View view, CollectionEntry collection, Editor.One statement) {
@@ -211,7 +237,34 @@ final class EditBatch {
             return new Step(
                     edit, new EditOutcome(document), term.nextRecord(collection), null, image(collection, document));
         }
-        RawDocument before = row.get().document();
+        return step(collection, edit, row.get());
+    }
+
+    /** Evaluates a multi-document statement, or returns null if it must run alone. */
+    private @Nullable List<Step> steps(View view, CollectionEntry collection, Editor.One statement) {
+        if (Editor.isBlocked(collection) || recorded.session().isRetryable()) {
+            return null;
+        }
+        Map<RecordId, Step> steps = new TreeMap<>();
+        long bytes = 0;
+        try (Execution execution = statement.selection().open(view, collection)) {
+            for (Row row = execution.next(); row != null; row = execution.next()) {
+                if (statement.within().isEmpty()
+                        || Editor.isWithin(statement.within().get(), collection, row.document())) {
+                    Step step = step(collection, statement.edit(), row);
+                    steps.put(row.id(), step);
+                    bytes += row.document().size() + rows(collection, step).bytes();
+                    if (steps.size() > MAX_STATEMENT_DOCUMENTS || bytes > WriteLimits.PROPOSAL_BYTES) {
+                        return null;
+                    }
+                }
+            }
+        }
+        return List.copyOf(steps.values());
+    }
+
+    private Step step(CollectionEntry collection, Edit edit, Row row) {
+        RawDocument before = row.document();
         Optional<RawDocument> after = edit.applyIn(collection, before);
         boolean modifies = edit.modifies(before, after);
         if (modifies && after.isPresent()) {
@@ -221,7 +274,7 @@ final class EditBatch {
         return new Step(
                 edit,
                 new EditOutcome(1, modifies ? 1 : 0, Optional.empty(), Optional.of(before), after),
-                row.get().id(),
+                row.id(),
                 image(collection, before),
                 after.map(document -> image(collection, document)).orElse(null));
     }
@@ -273,6 +326,17 @@ final class EditBatch {
         locks.keys(keys, operation);
     }
 
+    private boolean isValid(View view, CollectionEntry collection, Evaluated statement, Set<RecordId> validated) {
+        CollectionEntry now =
+                parts.views().catalog().byIdent(collection.ident()).orElse(collection);
+        if (excludesMigrations(collection, statement)
+                && (!now.ownership().equals(collection.ownership()) || Editor.isBlocked(now))) {
+            return false;
+        }
+        return statement.steps().stream()
+                .allMatch(step -> step.id() == null || isValid(view, collection, step, validated.add(step.id())));
+    }
+
     /** Whether no other writer has changed the document, and it stays under its shard key on this shard. */
     private boolean isValid(View view, CollectionEntry collection, Step step, boolean firstUse) {
         Image before = step.before();
@@ -289,23 +353,32 @@ final class EditBatch {
         }
         CollectionEntry now =
                 parts.views().catalog().byIdent(collection.ident()).orElse(collection);
-        if (isRetryableUpsert(collection, step)
-                && !(now.ownership().equals(collection.ownership())
-                        && now.ownership().orElseThrow().blocked().isEmpty())) {
-            return false;
-        }
+
         return DocumentOwnership.of(now, collection, step.image().shardKey()) == DocumentOwnership.OWNED;
     }
 
-    /** Whether a step must stay out of every critical section, because its retry may be routed by another shard key. */
-    private boolean isRetryableUpsert(CollectionEntry collection, Step step) {
-        return step.writes()
-                && step.before() == null
-                && recorded.session().isRetryable()
-                && collection.ownership().isPresent();
+    /** Whether a statement must stay out of every critical section. An upsert's retry may be routed by another shard key. */
+    private boolean excludesMigrations(CollectionEntry collection, Evaluated statement) {
+        return statement.multi()
+                || (statement.steps().getFirst().inserts()
+                        && recorded.session().isRetryable()
+                        && collection.ownership().isPresent());
     }
 
-    private void write(UniqueCheck unique, int place, Step step) {
+    /** Everything that can fail precedes the statement's first change. */
+    private void write(UniqueCheck unique, int place, Evaluated statement) {
+        List<Step> writes = statement.steps().stream().filter(Step::writes).toList();
+        if (writes.isEmpty()) {
+            recorded.idle(place, statement.outcome());
+            return;
+        }
+        writes.forEach(step -> claimKeys(unique, step));
+        recorded.did(place, statement.outcome());
+        recorded.under(place, changes);
+        writes.forEach(step -> write(unique.collection(), step));
+    }
+
+    private void claimKeys(UniqueCheck unique, Step step) {
         CollectionEntry collection = unique.collection();
         RecordId id = Objects.requireNonNull(step.id());
         Image image = step.image();
@@ -320,8 +393,11 @@ final class EditBatch {
                     .ifPresent(key -> parts.guard()
                             .wrote(collection, key, image.document().size()));
         }
-        recorded.did(place, step.outcome());
-        recorded.under(place, changes);
+    }
+
+    private void write(CollectionEntry collection, Step step) {
+        RecordId id = Objects.requireNonNull(step.id());
+        Image image = step.image();
         changes.editedBy(step.edit());
         if (step.before() == null) {
             changes.insert(collection, id, image.document(), image.keys(), true);

@@ -43,11 +43,27 @@ import org.jspecify.annotations.NullMarked;
 public final class Editor {
 
     /**
-     * A statement that edits the first matching document.
+     * One statement of a batch. It edits the first matching document, or with {@code multi} all those {@code within} a scope.
      *
      * @param upsert supplies the document to insert if none matches
      */
-    public record One(Selection selection, Edit edit, Optional<Supplier<RawDocument>> upsert) {}
+    public record One(
+            Selection selection,
+            Edit edit,
+            Optional<Supplier<RawDocument>> upsert,
+            boolean multi,
+            Optional<WriteScope> within) {
+        public One(Selection selection, Edit edit, Optional<Supplier<RawDocument>> upsert) {
+            this(selection, edit, upsert, false, Optional.empty());
+        }
+
+        /** Returns this statement with a request's options, or empty if they make it run alone. */
+        public Optional<One> with(boolean all, Optional<WriteScope> scope) {
+            return (all ? edit.replaces() || upsert.isPresent() : scope.isPresent())
+                    ? Optional.empty()
+                    : Optional.of(new One(selection, edit, upsert, all, scope));
+        }
+    }
 
     private final WriteParts parts;
     private final Transactions transactions;
@@ -264,7 +280,7 @@ public final class Editor {
         return parts.views().catalog().find(namespace).filter(Editor::isBlocked).isPresent();
     }
 
-    private static boolean isBlocked(CollectionEntry collection) {
+    static boolean isBlocked(CollectionEntry collection) {
         return collection
                 .ownership()
                 .filter(ownership -> !ownership.blocked().isEmpty())
@@ -285,9 +301,10 @@ public final class Editor {
             Row row = execution.next();
             while (row != null) {
                 long bytes = 0;
+                int factor = parts.proposer().bulkFactor();
                 while (row != null
                         && bytes < WriteLimits.PROPOSAL_BYTES
-                        && group.size() < WriteLimits.PROPOSAL_DOCUMENTS) {
+                        && group.size() < factor * WriteLimits.PROPOSAL_DOCUMENTS) {
                     if (within.isEmpty() || isWithin(within.get(), collection, row.document())) {
                         group.put(row.id(), row.document());
                         bytes += row.document().size();
@@ -304,7 +321,7 @@ public final class Editor {
         return new EditOutcome(matched, modified, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    private static boolean isWithin(WriteScope within, CollectionEntry collection, RawDocument document) {
+    static boolean isWithin(WriteScope within, CollectionEntry collection, RawDocument document) {
         return within.contains(DocumentOwnership.shardKey(collection, document), document);
     }
 

@@ -287,7 +287,8 @@ public final class Inserter {
         private List<Ready> prepare(CollectionEntry collection) {
             List<Ready> group = new ArrayList<>();
             long bytes = 0;
-            while (next < documents.size() && !WriteLimits.isInsertFull(group.size(), bytes)) {
+            int factor = parts.proposer().bulkFactor();
+            while (next < documents.size() && !WriteLimits.isInsertFull(group.size(), bytes, factor)) {
                 int index = next++;
                 try {
                     RawDocument document = parts.prepare(collection, documents.get(index));

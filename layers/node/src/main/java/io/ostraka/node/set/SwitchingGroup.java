@@ -72,4 +72,9 @@ public final class SwitchingGroup implements ReplicaGroup {
     public Optional<Throwable> failure() {
         return current.failure();
     }
+
+    @Override
+    public boolean isDistant() {
+        return current.isDistant();
+    }
 }

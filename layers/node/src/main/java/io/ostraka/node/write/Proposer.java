@@ -41,6 +41,11 @@ public final class Proposer {
         pending = new PendingProposals(clock);
     }
 
+    /** Returns how many times the usual size a proposal of a bulk write should have. */
+    public int bulkFactor() {
+        return group.isDistant() ? WriteLimits.DISTANT_FACTOR : 1;
+    }
+
     /** The leader's hybrid reading. */
     public long reading() {
         return clock.reading().getValue();

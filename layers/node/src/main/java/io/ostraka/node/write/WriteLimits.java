@@ -6,6 +6,9 @@ public final class WriteLimits {
     public static final int PROPOSAL_BYTES = 1 << 20;
     /** Documents after which it is. */
     public static final int PROPOSAL_DOCUMENTS = 1_000;
+    /** Where members are distant, a bulk write needs larger proposals to fill a round trip. */
+    static final int DISTANT_FACTOR = 4;
+
     /** Documents a background task writes at once. */
     public static final int BACKGROUND_DOCUMENTS = 100;
 
@@ -27,8 +30,9 @@ public final class WriteLimits {
     private WriteLimits() {}
 
     /** Whether a proposal that inserts this much is full. */
-    public static boolean isInsertFull(int documents, long bytes) {
+    public static boolean isInsertFull(int documents, long bytes, int factor) {
         boolean large = bytes >= (long) documents * LARGE_DOCUMENT_BYTES;
-        return documents >= PROPOSAL_DOCUMENTS || bytes >= (large ? LARGE_INSERT_BYTES : PROPOSAL_BYTES);
+        return documents >= factor * PROPOSAL_DOCUMENTS
+                || bytes >= Math.max(large ? LARGE_INSERT_BYTES : 0, factor * PROPOSAL_BYTES);
     }
 }

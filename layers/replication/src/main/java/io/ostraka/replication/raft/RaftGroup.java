@@ -58,6 +58,7 @@ public final class RaftGroup implements ReplicaGroup {
     /** Ratis closes a removed member first and reports the removal afterwards. */
     private static final long REMOVAL_NOTICE_NANOS = 10_000_000_000L;
 
+    private static final long DISTANT_NANOS = 10_000_000;
     private static final long REPLAY_LOOK_NANOS = 5_000_000;
 
     /**
@@ -314,6 +315,11 @@ public final class RaftGroup implements ReplicaGroup {
     public void watch(Runnable changed) {
         watchers.add(changed);
         onEvents(changed);
+    }
+
+    @Override
+    public boolean isDistant() {
+        return election.roundTripNanos() >= DISTANT_NANOS;
     }
 
     @Override

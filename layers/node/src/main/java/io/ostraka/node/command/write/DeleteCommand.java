@@ -83,14 +83,13 @@ public final class DeleteCommand extends DeclaredCommand<DeleteRequest> {
                     @Override
                     public Optional<Editor.One> one(int index) {
                         DeleteRequest.Statement statement = request.statements().get(index);
-                        return statement.multi() || statement.within().isPresent()
-                                ? Optional.empty()
-                                : Optional.of(changing.delete(
+                        return changing.delete(
                                         query(
                                                 statement,
                                                 variables,
                                                 reading.collation(namespace, statement.collation(), operation)),
-                                        operation));
+                                        operation)
+                                .with(statement.multi(), statement.within());
                     }
 
                     @Override

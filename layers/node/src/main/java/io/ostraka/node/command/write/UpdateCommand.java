@@ -108,19 +108,20 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
             Variables shared,
             Operation operation) {
         Variables variables = variables(statement, shared);
-        boolean plain = !statement.multi()
-                && statement.sort().isEmpty()
-                && statement.within().isEmpty();
-        return plain
-                ? Optional.of(changing.update(
-                        query(statement, variables, reading.collation(namespace, statement.collation(), operation)),
-                        statement.update(),
-                        statement.arrayFilters(),
-                        variables,
-                        statement.upsert(),
-                        statement.supplied(),
-                        bypass,
-                        operation))
+        return statement.sort().isEmpty()
+                ? changing.update(
+                                query(
+                                        statement,
+                                        variables,
+                                        reading.collation(namespace, statement.collation(), operation)),
+                                statement.update(),
+                                statement.arrayFilters(),
+                                variables,
+                                statement.upsert(),
+                                statement.supplied(),
+                                bypass,
+                                operation)
+                        .with(statement.multi(), statement.within())
                 : Optional.empty();
     }
 
