@@ -36,6 +36,8 @@ import org.slf4j.LoggerFactory;
 final class MemberCalls implements RaftTransport {
     private static final Logger LOG = LoggerFactory.getLogger(MemberCalls.class);
 
+    private static final int MIN_COMPRESSED_BYTES = 1_400;
+
     private final Supplier<ClusterClient> client;
     private final Clock clock;
     private final Map<UUID, String> moved = new ConcurrentHashMap<>();
@@ -65,7 +67,12 @@ final class MemberCalls implements RaftTransport {
     public byte[] call(UUID member, String address, byte[] request, long timeoutMillis) throws IOException {
         Operation operation = Operation.ofProcess(RaftRequest.NAME, "admin", Deadline.in(clock, timeoutMillis));
         try {
-            return body(client.get().run(current(member, address), "admin", command(request), operation));
+            return body(client.get()
+                    .run(
+                            current(member, address),
+                            "admin",
+                            RaftRequest.of(request, false).toRaw(),
+                            operation));
         } catch (CommandException failed) {
             throw unreachable(failed);
         }
@@ -80,9 +87,17 @@ final class MemberCalls implements RaftTransport {
             throw unreachable(failed);
         }
         return new Channel() {
+            private volatile boolean compress;
+
             @Override
             public CompletableFuture<byte[]> send(byte[] request) {
-                return connection.send(command(request)).thenApply(MemberCalls.this::body);
+                return connection
+                        .send(RaftRequest.of(request, compress && request.length >= MIN_COMPRESSED_BYTES)
+                                .toRaw())
+                        .thenApply(reply -> {
+                            compress = connection.isRemote() && reply.find(RaftRequest.SNAPPY) != null;
+                            return body(reply);
+                        });
             }
 
             @Override
@@ -94,10 +109,6 @@ final class MemberCalls implements RaftTransport {
 
     private String current(UUID member, String address) {
         return address(member, configured.getOrDefault(member, address));
-    }
-
-    private static RawDocument command(byte[] request) {
-        return new RaftRequest(new BsonBinary(request)).toRaw();
     }
 
     private byte[] body(RawDocument reply) {

@@ -56,9 +56,9 @@ public final class ReshardCollection implements Coordinator {
     /** For how long writers may wait in a first attempt; later ones may take longer, up to the second. */
     private static final long FIRST_BLOCK_MILLIS = 500;
 
-    private static final long LAST_BLOCK_MILLIS = 3_000;
+    private static final long LAST_BLOCK_MILLIS = 8_000;
     /** Attempts, each in the time given, before it is given up. */
-    private static final int ATTEMPTS = 50;
+    private static final int ATTEMPTS = 20;
 
     private enum State {
         NEW,
@@ -397,7 +397,7 @@ public final class ReshardCollection implements Coordinator {
     }
 
     private long millis() {
-        return Math.min(LAST_BLOCK_MILLIS, FIRST_BLOCK_MILLIS * Math.max(1, attempt - 1));
+        return Math.min(LAST_BLOCK_MILLIS, FIRST_BLOCK_MILLIS << Math.clamp(attempt - 1L, 0, ATTEMPTS));
     }
 
     private List<ShardId> affected() {

@@ -58,6 +58,13 @@ final class MigrationDonor {
     /** After so many attempts to block the range, clients' transactions that are open in it are aborted. */
     private static final int STEPS_BACK = 3;
 
+    /** The round trips to the recipient, and its commits, that a critical section needs. */
+    private static final int CATCH_UP_ROUND_TRIPS = 10;
+
+    private static final long MAX_CATCH_UP_MILLIS = 20_000;
+    private static final int MAX_LATE_CATCH_UPS = 7;
+    private static final int MAX_ATTEMPTS = 1_000;
+
     /** Between two looks at whether a prepared transaction is decided. */
     private static final long DECISION_LOOKS_MILLIS = 100;
 
@@ -74,9 +81,14 @@ final class MigrationDonor {
     private final List<String> recipients;
     private final String self;
     private final KeyRange range;
+    private final CloneBatchSize batchSize = new CloneBatchSize();
     private final Pull pull = new Pull();
     private final MoveSteps steps;
     private volatile boolean closed;
+
+    /** The critical sections in which the recipient did not finish. Each doubles its time for the next. */
+    private int lateCatchUps;
+
     private BsonDocument sent = new BsonDocument();
 
     /**
@@ -90,6 +102,10 @@ final class MigrationDonor {
         this.recipients = recipients;
         this.self = self;
         this.steps = new MoveSteps(parts.clock());
+    }
+
+    CloneBatchSize batchSize() {
+        return batchSize;
     }
 
     MovePlan plan() {
@@ -224,6 +240,16 @@ final class MigrationDonor {
                     return Optional.empty();
                 }
                 attempts++;
+                if (lateCatchUps == MAX_LATE_CATCH_UPS) {
+                    return Optional.of(
+                            "The recipient did not catch up in %d critical sections. Check its load and the network, then retry."
+                                    .formatted(lateCatchUps));
+                }
+                if (attempts == MAX_ATTEMPTS) {
+                    return Optional.of(
+                            "Running writes did not finish in %d critical sections. Retry when long updates and deletes have ended."
+                                    .formatted(attempts));
+                }
                 parts.counters().increment(ShardCount.STEPS_BACK);
                 steps.at(MoveSteps.Step.FOLLOW);
                 LogEvent.log(
@@ -346,11 +372,21 @@ final class MigrationDonor {
     private boolean block() {
         steps.at(MoveSteps.Step.BLOCK);
         long began = parts.clock().nanos();
-        Deadline bound = Deadline.in(parts.clock(), parts.limits().blockedMillis());
+
         try {
             change(MigrationDonorState.BLOCKED, owned -> owned.block(range), Optional.empty());
+            // That commit shows how slow the network is.
+            long millis = Math.min(
+                    MAX_CATCH_UP_MILLIS,
+                    parts.limits().blockedMillis()
+                            + CATCH_UP_ROUND_TRIPS * (parts.clock().nanos() - began) / 1_000_000);
+            parts.locks()
+                    .drain(
+                            ident(),
+                            range,
+                            Operation.ofProcess("moveRange", "admin", Deadline.in(parts.clock(), millis)));
+            Deadline bound = Deadline.in(parts.clock(), Math.min(MAX_CATCH_UP_MILLIS, millis << lateCatchUps));
             Operation draining = Operation.ofProcess("moveRange", "admin", bound);
-            parts.locks().drain(ident(), range, draining);
             pull.blockAt(time());
             while (pull.drained().isEmpty()) {
                 draining.checkAlive();
@@ -362,6 +398,7 @@ final class MigrationDonor {
                     (parts.clock().nanos() - began) / 1000);
             return true;
         } catch (CommandException e) {
+            lateCatchUps += pull.blockedAt() >= 0 ? 1 : 0;
             pull.unblock();
             unblock(MigrationDonorState.FOLLOWING);
             if (e.code() == ErrorCode.MAX_TIME_MS_EXPIRED) {

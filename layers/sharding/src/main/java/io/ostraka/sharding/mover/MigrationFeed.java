@@ -55,7 +55,8 @@ final class MigrationFeed {
     RawDocument page(Optional<byte[]> after) {
         donation.pull().heard(parts.clock().nanos());
         boolean busy = parts.load().isBusy();
-        int size = parts.limits().pageBytes(busy);
+        int size = donation.batchSize()
+                .next(parts.limits().pageBytes(busy), parts.clock().nanos());
         RawBuilder reply = new RawBuilder(size + size / 16 + 4096).openArray("docs");
         byte[][] last = new byte[1][];
         boolean done;
@@ -139,7 +140,8 @@ final class MigrationFeed {
         while (true) {
             CompletableFuture<Void> told = pull.nextChange();
             OplogBatch batch = batch(from);
-            pull.caughtUp(batch.count() < parts.limits().lagRows());
+            // Under steady writes, a distant recipient is always one round trip behind.
+            pull.caughtUp(batch.count() < parts.limits().lagRows() || !batch.hasMore());
             boolean mustTell = !request.drained() && pull.blockedAt() >= 0 && batch.upTo() >= pull.blockedAt();
             if (!batch.isEmpty() || mustTell || poll.hasPassed()) {
                 return batch.finish().put("blockedAt", pull.blockedAt()).build();

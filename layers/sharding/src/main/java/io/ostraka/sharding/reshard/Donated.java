@@ -5,14 +5,17 @@ import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Bell;
 import io.ostraka.sharding.catalog.ReshardPlan;
+import io.ostraka.sharding.mover.CloneBatchSize;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** A resharding as its donor knows it while it leads: who gets what, and whether writers wait. Safe for many threads. */
 final class Donated {
     private final ReshardPlan plan;
     private final Map<ShardId, KeyRanges> ranges = new HashMap<>();
+    private final Map<ShardId, CloneBatchSize> batchSizes = new ConcurrentHashMap<>();
     private final Bell bell = new Bell();
     private volatile long blockedAt = -1;
     private volatile OptionalLong blockedSince = OptionalLong.empty();
@@ -30,6 +33,10 @@ final class Donated {
     /** What a recipient gets; nothing for one that is none. */
     KeyRanges rangesOf(ShardId recipient) {
         return ranges.getOrDefault(recipient, KeyRanges.NONE);
+    }
+
+    CloneBatchSize batchSize(ShardId recipient) {
+        return batchSizes.computeIfAbsent(recipient, _ -> new CloneBatchSize());
     }
 
     Bell bell() {

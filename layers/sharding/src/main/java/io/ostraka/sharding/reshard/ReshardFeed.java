@@ -15,6 +15,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
+import io.ostraka.sharding.mover.CloneBatchSize;
 import io.ostraka.sharding.mover.MoverParts;
 import io.ostraka.sharding.mover.OplogBatch;
 import io.ostraka.sharding.mover.SessionFeed;
@@ -35,11 +36,13 @@ final class ReshardFeed {
     private final MoverParts parts;
     private final Donated donated;
     private final KeyRanges ranges;
+    private final CloneBatchSize batchSize;
     private final SessionFeed sessions;
 
     ReshardFeed(MoverParts parts, Donated donated, ShardId recipient) {
         this.parts = parts;
         this.donated = donated;
+        this.batchSize = donated.batchSize(recipient);
         this.ranges = donated.rangesOf(recipient);
         this.sessions = new SessionFeed(parts, donated.plan().uuid());
     }
@@ -64,7 +67,7 @@ final class ReshardFeed {
     RawDocument page(Optional<RecordId> after) {
         ShardKey key = donated.plan().key();
         boolean busy = parts.load().isBusy();
-        int size = parts.limits().pageBytes(busy);
+        int size = batchSize.next(parts.limits().pageBytes(busy), parts.clock().nanos());
         RawBuilder reply = new RawBuilder(size + 4096).openArray("docs");
         Optional<RecordId> last = Optional.empty();
         boolean on = true;

@@ -22,6 +22,11 @@ public final class OrderedConnection implements AutoCloseable {
         return connection.send(toRequest.apply(command), Map.of()).answer().thenApply(ClusterClient::checked);
     }
 
+    /** Whether the connection leads to another host. */
+    public boolean isRemote() {
+        return connection.isRemote();
+    }
+
     @Override
     public void close() {
         connection.close();

@@ -96,21 +96,37 @@ final class Peer {
         }
     }
 
+    /** A ping can wait behind a large message, so a reply on any connection counts, as does that message's progress. */
     private void ask() {
         long millis = parts.limits().signOfLife().toMillis();
         RawDocument ping = new RawBuilder().put("ping", 1).put("$db", "admin").build();
+        long before = progress();
+        CompletableFuture<RawDocument> reply = new CompletableFuture<>();
+        for (Slot slot : slots) {
+            Thread.ofVirtual().name("ping " + address).start(() -> {
+                try {
+                    var _ = slot.connection(address, parts, readers, Deadline.in(parts.clock(), millis))
+                            .send(ping, Map.of())
+                            .answer()
+                            .thenAccept(reply::complete);
+                } catch (CommandException unreachable) { // Another connection may still reply.
+                }
+            });
+        }
         try {
-            CompletableFuture<RawDocument> answer =
-                    send(ping, Map.of(), Deadline.in(parts.clock(), millis)).answer();
-            boolean came = parts.clock().await(answer, TimeUnit.MILLISECONDS.toNanos(millis));
-            if (!came || answer.isCompletedExceptionally()) {
+            if (!parts.clock().await(reply, TimeUnit.MILLISECONDS.toNanos(millis)) && progress() <= before) {
                 giveUp(millis);
             }
         } catch (InterruptedException stopping) {
             Thread.currentThread().interrupt();
-        } catch (CommandException silent) {
-            giveUp(millis);
         }
+    }
+
+    private long progress() {
+        return slots.stream()
+                .flatMap(slot -> slot.standing().stream())
+                .mapToLong(PeerConnection::progress)
+                .sum();
     }
 
     private void giveUp(long millis) {

@@ -42,7 +42,7 @@ final class PeerConnection {
     /** How the text ends when nobody listens: there is no process, or none yet. */
     static final String NOBODY_LISTENS = "connection refused";
 
-    /** Within which the requests before one must have been sent. */
+    /** How long a request waits behind one whose transfer makes no progress. */
     private static final long SENDS_SECONDS = 30;
 
     private final String address;
@@ -95,6 +95,14 @@ final class PeerConnection {
             Thread.currentThread().interrupt();
             throw INTERRUPTED.because("operation was interrupted");
         }
+    }
+
+    boolean isRemote() {
+        return link.remoteAddress().filter(host -> !host.isLoopbackAddress()).isPresent();
+    }
+
+    long progress() {
+        return link.progress();
     }
 
     boolean isOpen() {
@@ -156,7 +164,7 @@ final class PeerConnection {
     /** @return false if the thread was interrupted while it waited for its turn: nothing was sent */
     private boolean transmit(byte[] frame) {
         try {
-            if (sending.tryLock(SENDS_SECONDS, TimeUnit.SECONDS)) {
+            if (awaitTurn()) {
                 try {
                     if (open) {
                         link.send(frame);
@@ -172,6 +180,15 @@ final class PeerConnection {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             return false;
+        }
+        return true;
+    }
+
+    private boolean awaitTurn() throws InterruptedException {
+        for (long seen = progress(); !sending.tryLock(SENDS_SECONDS, TimeUnit.SECONDS); seen = progress()) {
+            if (seen == progress()) {
+                return false;
+            }
         }
         return true;
     }

@@ -49,7 +49,7 @@ public enum Compressor {
         return Arrays.stream(values()).filter(known -> known.word.equals(word)).findFirst();
     }
 
-    byte[] compress(byte[] bytes, int from, int length) {
+    public byte[] compress(byte[] bytes, int from, int length) {
         try {
             return switch (this) {
                 case NOOP -> Arrays.copyOfRange(bytes, from, from + length);
@@ -92,7 +92,7 @@ public enum Compressor {
      *
      * @throws io.ostraka.core.error.CommandException 17 ProtocolError where the bytes are not what they say
      */
-    void decompress(byte[] bytes, int from, int length, byte[] into, int at) {
+    public void decompress(byte[] bytes, int from, int length, byte[] into, int at) {
         int size = into.length - at;
         int got;
         try {

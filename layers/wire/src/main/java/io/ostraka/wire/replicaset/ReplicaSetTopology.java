@@ -22,7 +22,7 @@ record ReplicaSetTopology(List<MemberState> members, long atNanos) {
     static final ReplicaSetTopology UNKNOWN = new ReplicaSetTopology(List.of(), 0);
 
     private static final long MAX_AGE_NANOS = 2_000_000_000L;
-    private static final long PROBE_TIMEOUT_MILLIS = 1_000;
+    private static final long PROBE_TIMEOUT_MILLIS = 2_000;
 
     record MemberState(String host, boolean primary, BsonDocument tags, long lastWriteMillis, long pingMillis) {}
 

@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLException;
@@ -33,6 +34,9 @@ final class SocketLink implements Link {
     /** What is allocated on a length's word alone; more only as bytes arrive. */
     private static final int TRUSTED = RequestMemory.EXEMPT_BYTES;
 
+    /** The JDK writes no more than this at once. */
+    private static final int WRITE_BYTES = 128 << 10;
+
     private static final byte TLS_HANDSHAKE_RECORD = 0x16;
     private static final int RESPONSE_TO_OFFSET = 8;
 
@@ -49,6 +53,7 @@ final class SocketLink implements Link {
     private byte[] buffer = new byte[BUFFER];
     private int at;
     private int end;
+    private final AtomicLong progress = new AtomicLong();
     private volatile long sendingSince;
     private volatile long receivingSince;
     /** Held by whoever reads from the socket. */
@@ -246,6 +251,7 @@ final class SocketLink implements Link {
         if (read < 0) {
             throw new FrameException("the connection ended within a message");
         }
+        progress.incrementAndGet();
         return read;
     }
 
@@ -253,7 +259,12 @@ final class SocketLink implements Link {
     public void send(byte[] frame) throws IOException {
         sendingSince = clock.nanos() | 1; // 0 means that nothing is being sent
         try {
-            out.write(frame);
+            int from = 0;
+            for (; frame.length - from > WRITE_BYTES; from += WRITE_BYTES) {
+                out.write(frame, from, WRITE_BYTES);
+                progress.incrementAndGet();
+            }
+            out.write(frame, from, frame.length - from);
         } finally {
             sendingSince = 0;
         }
@@ -269,6 +280,11 @@ final class SocketLink implements Link {
         } finally {
             sendingSince = 0;
         }
+    }
+
+    @Override
+    public long progress() {
+        return progress.get();
     }
 
     @Override

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
@@ -270,8 +271,10 @@ public final class ReplicaSetCommands {
     }
 
     private BsonDocument raft(RaftRequest message, Operation operation) {
-        byte[] request = message.body().getData();
-        return new BsonDocument("ok", new BsonInt32(1)).append("body", new BsonBinary(set.answer(request)));
+        byte[] request = message.message();
+        return new BsonDocument("ok", new BsonInt32(1))
+                .append("body", new BsonBinary(set.answer(request)))
+                .append(RaftRequest.SNAPPY, BsonBoolean.TRUE);
     }
 
     /** Routers of earlier releases send this before a snapshot read. */
