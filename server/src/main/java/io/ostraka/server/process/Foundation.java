@@ -146,15 +146,20 @@ final class Foundation implements AutoCloseable {
     /** The client to other processes; made once. */
     ClusterClient client(ClusterTimeSource time) {
         if (client == null) {
-            client = new ClusterClient(new ClusterClient.Parts(
-                    ports.transport(),
-                    settings.key(),
-                    time,
-                    settings.clock(),
-                    settings.ids(),
-                    settings.limits().client()));
+            client = newClient(time);
         }
         return client;
+    }
+
+    /** Creates a client that the caller closes. */
+    ClusterClient newClient(ClusterTimeSource time) {
+        return new ClusterClient(new ClusterClient.Parts(
+                ports.transport(),
+                settings.key(),
+                time,
+                settings.clock(),
+                settings.ids(),
+                settings.limits().client()));
     }
 
     /** The parts of the commands every process has. */

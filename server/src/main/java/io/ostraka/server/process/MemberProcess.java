@@ -11,6 +11,8 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.command.sampling.QueryAnalyzer;
 import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.command.NodeCommands;
 import io.ostraka.node.command.replication.MemberRole;
 import io.ostraka.node.command.replication.MemberSections;
@@ -19,6 +21,7 @@ import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.member.MemberSettings;
 import io.ostraka.node.placement.PlacementGuard;
+import io.ostraka.node.set.DamagedMember;
 import io.ostraka.node.set.SetOpening;
 import io.ostraka.node.transaction.Transactions;
 import io.ostraka.replication.LocalGroup;
@@ -123,14 +126,16 @@ public final class MemberProcess implements AutoCloseable {
         Member opened = null;
         try {
             ShardGuard guard = new ShardGuard(settings.kind == Kind.CONFIG);
-            opened = Member.open(
+            opened = Member.openOrResync(
                     memberSettings(process, guard, client),
                     () -> Stamp.fresh(
-                            Version.PROGRAM, process.ids().uuid(), process.ids().uuid()));
+                            Version.PROGRAM, process.ids().uuid(), process.ids().uuid()),
+                    error -> canResync(error, process.clock()));
             member = opened;
             client.complete(foundation.client(member.clock()));
             foundation.slow().profileTo(member.profiles());
             cluster = clusterRole(process, guard);
+            member.set().beforeRecovery(cluster::checkRejoin);
             foundation.operations().showBackground(cluster::running);
             member.set().group().watch(foundation::roleChanged);
             foundation.whenSessionEnds(member.transactions()::sessionEnded);
@@ -149,6 +154,13 @@ public final class MemberProcess implements AutoCloseable {
                 opened.close();
             }
             throw e;
+        }
+    }
+
+    private boolean canResync(RuntimeException error, Clock clock) {
+        try (ClusterClient others = foundation.newClient(new HybridClock(clock))) {
+            return new DamagedMember(settings.folder, foundation::address)
+                    .canResync(error, settings.setName, others, clock);
         }
     }
 

@@ -36,6 +36,7 @@ import io.ostraka.node.migration.OrphanDeleter;
 import io.ostraka.node.migration.ReshardWriter;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.session.SessionWriter;
+import io.ostraka.node.set.DamagedMember;
 import io.ostraka.node.set.LeaderTasks;
 import io.ostraka.node.set.MemberDisks;
 import io.ostraka.node.set.RaftFolder;
@@ -68,6 +69,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
@@ -271,7 +273,26 @@ public final class Member implements AutoCloseable {
      * @throws io.ostraka.storage.directory.FolderRefused if the folder is in use, of another format, or of something else
      */
     public static Member open(MemberSettings settings, java.util.function.Supplier<Stamp> fresh) {
-        Member member = open(settings, fresh, Optional.empty());
+        return openOrResync(settings, fresh, _ -> false);
+    }
+
+    /** Opens a member. It starts empty instead if its files do not open and {@code canResync} accepts that error. */
+    public static Member openOrResync(
+            MemberSettings settings, Supplier<Stamp> fresh, Predicate<RuntimeException> canResync) {
+        DamagedMember damaged = new DamagedMember(settings.folder(), settings.address());
+        if (damaged.isHalfMoved()) {
+            damaged.setAside(fresh.get(), "an earlier start found damage");
+        }
+        Member member;
+        try {
+            member = open(settings, fresh, Optional.empty());
+        } catch (RuntimeException e) {
+            if (!settings.opening().waits() || !canResync.test(e)) {
+                throw e;
+            }
+            damaged.setAside(fresh.get(), String.valueOf(e.getMessage()));
+            member = open(settings, fresh, Optional.empty());
+        }
         try {
             if (member.hasLocal()) {
                 var _ = member.local(); // Reports damage at startup.
@@ -341,6 +362,7 @@ public final class Member implements AutoCloseable {
         int unused = engine.releaseIdleIterators();
         engine.files().unlessFrozen(() -> {
             engine.tuneCompaction();
+            set.runMaintenance();
             stampFormat();
         });
         maintenance.tick();

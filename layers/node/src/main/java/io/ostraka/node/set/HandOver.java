@@ -64,7 +64,7 @@ public final class HandOver {
         // Before it goes: where this member has the highest priority, the next primary would give it back at once.
         raft.get().freeze(awayMillis);
         try {
-            set.changes().transfer(raft.get(), heir, operation);
+            set.changes().membership.transfer(raft.get(), heir, operation);
         } catch (CompletionException failed) {
             if (set.group().leadership().isPresent()) {
                 raft.get().freeze(0);

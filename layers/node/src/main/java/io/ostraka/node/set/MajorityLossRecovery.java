@@ -32,7 +32,23 @@ final class MajorityLossRecovery {
 
     private MajorityLossRecovery() {}
 
-    /** Applies the log, if there is one.  */
+    /** Applies the log of a running member that has left its group. */
+    static void start(ReplicaSet set) {
+        Path member = set.parts().folder();
+        try {
+            Files.move(RaftFolder.of(member), member.resolve(REQUESTED), StandardCopyOption.ATOMIC_MOVE);
+            Durable.sync(member);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        runIfRequested(member, set.parts().machine(), set.parts().engine());
+    }
+
+    static boolean isUnderWay(Path member) {
+        return Files.exists(member.resolve(REQUESTED)) || Files.exists(member.resolve(APPLIED));
+    }
+
+    /** Applies the log, if there is one. */
     static void runIfRequested(Path member, ReplicatedState state, Engine engine) {
         Path log = member.resolve(REQUESTED);
         if (!Files.exists(log)) {

@@ -21,7 +21,9 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.slf4j.Logger;
@@ -42,6 +44,7 @@ final class MemberCalls implements RaftTransport {
     private final Clock clock;
     private final Map<UUID, String> moved = new ConcurrentHashMap<>();
     private volatile Supplier<Map<UUID, String>> configuration = Map::of;
+    private volatile Consumer<BsonArray> superseded = _ -> {};
     private volatile Map<UUID, String> configured = Map.of();
 
     MemberCalls(Supplier<ClusterClient> client, Clock clock) {
@@ -49,7 +52,7 @@ final class MemberCalls implements RaftTransport {
         this.clock = clock;
     }
 
-    /** From now on a member is found there, whatever the configuration says. */
+    /** Overrides a member's address until the configuration has the new one. */
     void moved(UUID member, String address) {
         moved.put(member, address);
     }
@@ -113,6 +116,9 @@ final class MemberCalls implements RaftTransport {
 
     private byte[] body(RawDocument reply) {
         byte[] answer = reply.get("body") instanceof BsonBinary body ? body.getData() : new byte[0];
+        if (reply.get(SupersededGroups.FIELD) instanceof BsonArray groups) {
+            superseded.accept(groups);
+        }
         if (!RaftGroup.isAnswer(answer)) {
             lookUp(); // Another member may have that address now.
         }
@@ -126,9 +132,14 @@ final class MemberCalls implements RaftTransport {
                 : new IOException(failed.getMessage(), failed);
     }
 
-    private void lookUp() {
+    void onSuperseded(Consumer<BsonArray> listener) {
+        superseded = listener;
+    }
+
+    void lookUp() {
         try {
             configured = configuration.get();
+            configured.forEach(moved::remove);
         } catch (CommandException closing) {
             LOG.debug("the configuration cannot be read at the moment", closing);
         }
@@ -167,7 +178,7 @@ final class MemberCalls implements RaftTransport {
         BsonDocument unused = ask(host, command, operation);
     }
 
-    private BsonDocument ask(String host, BsonDocument command, Operation operation) {
+    BsonDocument ask(String host, BsonDocument command, Operation operation) {
         return client.get()
                 .run(host, "admin", RawDocument.of(command), operation)
                 .toBson();

@@ -6,6 +6,8 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.message.Compressor;
 import io.ostraka.wire.transport.FrameBounds;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.bson.BsonBinary;
@@ -116,6 +118,28 @@ public final class MemberRequests {
             BsonDocument command = new BsonDocument(NAME, new BsonInt32(1));
             expected.ifPresent(id -> command.append("expected", new BsonString(id.toString())));
             return command;
+        }
+    }
+
+    /** Tells a member of a group where the others are now, or that a forced reconfiguration has replaced the group. */
+    public record ForceRequest(UUID incarnation, Map<UUID, String> addresses, boolean superseded) {
+        public static final String NAME = "_ostrakaForce";
+
+        public static ForceRequest parse(Fields fields) {
+            Map<UUID, String> addresses = new HashMap<>();
+            fields.requiredValue("addresses")
+                    .asDocument()
+                    .forEach((id, host) ->
+                            addresses.put(UUID.fromString(id), host.asString().getValue()));
+            return new ForceRequest(UUID.fromString(fields.ownString()), addresses, fields.bool("superseded", false));
+        }
+
+        public BsonDocument toBson() {
+            BsonDocument hosts = new BsonDocument();
+            addresses.forEach((id, host) -> hosts.append(id.toString(), new BsonString(host)));
+            return new BsonDocument(NAME, new BsonString(incarnation.toString()))
+                    .append("addresses", hosts)
+                    .append("superseded", BsonBoolean.valueOf(superseded));
         }
     }
 }

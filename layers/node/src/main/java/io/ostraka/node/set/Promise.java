@@ -35,8 +35,7 @@ final class Promise {
         if (countedNanos.isPresent() && clock.nanos() - countedNanos.getAsLong() < HOLDS_NANOS) {
             throw ALREADY_INITIALIZED.because(
                     "Cannot initiate: an existing replica set has a member at this address, but the data "
-                            + "directory is empty. To resync it, run rs.remove() and rs.add() on that replica set's "
-                            + "primary.");
+                            + "directory is empty. That replica set's primary will resync it.");
         }
         to = maker;
         untilNanos = clock.nanos() + HOLDS_NANOS;

@@ -38,9 +38,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.bson.BsonArray;
+import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
@@ -83,6 +86,9 @@ public final class ReplicaSet {
     private final SetChanges changes;
     private final SetIdentity identity;
     private final boolean hadData;
+    private final SupersededGroups superseded;
+    private final DamagedMember damaged;
+    private volatile Consumer<Operation> recoveryCheck = _ -> {};
     private final FormatVersion format = new FormatVersion(this);
     private final HandOver handOver = new HandOver(this);
     private final AtomicInteger maintained = new AtomicInteger();
@@ -96,6 +102,9 @@ public final class ReplicaSet {
         group = new SwitchingGroup(first);
         changes = new SetChanges(this);
         identity = new SetIdentity(this);
+        superseded = new SupersededGroups(this);
+        calls.onSuperseded(superseded::received);
+        damaged = new DamagedMember(parts.folder(), parts.address());
         hadData = !(first instanceof NoGroup);
         openedNanos = parts.clock().nanos();
         calls.configuredBy(() -> known().map(KnownSet::addresses).orElse(Map.of()));
@@ -119,7 +128,9 @@ public final class ReplicaSet {
         boolean empty = parts.machine().applied().index() == 0;
 
         ReplicaGroup first;
-        if (incarnation.isPresent()) {
+        if (SupersededGroups.isMarked(parts.folder())) {
+            first = new NoGroup();
+        } else if (incarnation.isPresent()) {
             first = RaftGroup.reopen(settings(parts, calls), incarnation.get());
         } else if (parts.opening().waits() && empty) {
             first = new NoGroup();
@@ -245,6 +256,9 @@ public final class ReplicaSet {
 
     /** This member in the configuration. */
     public Optional<SetConfig.Member> self() {
+        if (superseded.isSuperseded()) {
+            return Optional.empty();
+        }
         Optional<KnownSet> known = known();
         return known.isPresent()
                 ? known.get().member(parts.self())
@@ -260,7 +274,7 @@ public final class ReplicaSet {
             return MemberState.PRIMARY;
         }
         if (group.current() instanceof NoGroup) {
-            return MemberState.STARTUP;
+            return superseded.isSuperseded() ? MemberState.REMOVED : MemberState.STARTUP;
         }
         if (group.isAlone()) {
             return MemberState.RECOVERING; // its disk failed, or it is closing
@@ -347,13 +361,59 @@ public final class ReplicaSet {
     }
 
     /** Answers a call of another member of the same group. */
-    public byte[] answer(byte[] request) {
+    public BsonDocument answer(byte[] request) {
         RaftGroup raft = raft().orElse(null);
         if (raft == null) {
             changes.countedByASet();
             throw NOT_YET_INITIALIZED.because("This member is not part of a multi-member replica set");
         }
-        return raft.answer(request);
+        byte[] body = raft.answer(request);
+        BsonDocument reply = new BsonDocument("body", new BsonBinary(body))
+                .append(MemberRequests.RaftRequest.SNAPPY, BsonBoolean.TRUE);
+        return RaftGroup.isAnswer(body) ? reply : reply.append(SupersededGroups.FIELD, superseded.all());
+    }
+
+    /** Takes part in another member's forced reconfiguration. */
+    public void force(MemberRequests.ForceRequest request) {
+        if (request.superseded()) {
+            superseded.stop(request.incarnation());
+        } else if (raft().filter(raft -> raft.incarnation().equals(request.incarnation()))
+                .isPresent()) {
+            moved(request.addresses());
+        }
+    }
+
+    SupersededGroups superseded() {
+        return superseded;
+    }
+
+    /** Whether this member has no data, and waits to be initiated or added. */
+    boolean isFree() {
+        return group.current() instanceof NoGroup
+                && parts.machine().applied().index() == 0
+                && !superseded.isSuperseded();
+    }
+
+    void leaveGroup() {
+        ReplicaGroup left = group.current();
+        group.become(new NoGroup());
+        left.close();
+        group.tell();
+    }
+
+    /** Sets a check that can reject the recovery from a lost majority. */
+    public void beforeRecovery(Consumer<Operation> check) {
+        recoveryCheck = check;
+    }
+
+    void checkRecovery(Operation operation) {
+        recoveryCheck.accept(operation);
+    }
+
+    /** Follows the stored configuration. Called about once a second, unless files are locked. */
+    public void runMaintenance() {
+        calls.lookUp();
+        known().ifPresent(known -> damaged.remember(known, state()));
     }
 
     /**
@@ -370,7 +430,7 @@ public final class ReplicaSet {
         BsonDocument about = new BsonDocument("set", new BsonString(parts.name()))
                 .append("id", new BsonString(parts.self().toString()))
                 .append("state", new BsonInt32(state.number()))
-                .append("free", BsonBoolean.valueOf(group.current() instanceof NoGroup))
+                .append("free", BsonBoolean.valueOf(isFree()))
                 .append(
                         "incarnation",
                         new BsonString(raft().map(raft -> raft.incarnation().toString())
@@ -391,6 +451,16 @@ public final class ReplicaSet {
                 .append("t", new BsonInt64(parts.views().term()))
                 .append("date", new BsonDateTime(Integer.toUnsignedLong(time.getTime()) * 1000));
         elected().ifPresent(at -> about.append("elected", at));
+        raft().filter(raft -> !raft.hasEnded())
+                .map(RaftGroup::logEnd)
+                .ifPresent(end -> about.append(
+                        MemberProbe.LOG_END,
+                        new BsonArray(List.of(new BsonInt64(end.term()), new BsonInt64(end.index())))));
+        known().ifPresent(known -> about.append(
+                MemberProbe.MEMBERS,
+                new BsonArray(known.ids().values().stream()
+                        .map(id -> new BsonString(id.toString()))
+                        .toList())));
         return about;
     }
 
@@ -416,8 +486,7 @@ public final class ReplicaSet {
                 .orElse(true);
         return same
                 ? ""
-                : "The member's data directory was emptied or replaced. To resync it, remove the member "
-                        + "from the replica set and add it again.";
+                : "The member's data directory was emptied or replaced. The primary resyncs it once it is empty.";
     }
 
     String addressOf(SetConfig.Member member) {

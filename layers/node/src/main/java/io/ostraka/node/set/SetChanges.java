@@ -4,14 +4,11 @@ import static io.ostraka.core.error.ErrorCode.ALREADY_INITIALIZED;
 import static io.ostraka.core.error.ErrorCode.CANNOT_INITIALIZE_NODE_WITH_DATA;
 import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.INVALID_REPLICA_SET_CONFIG;
-import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
 import static io.ostraka.core.error.ErrorCode.NEW_REPLICA_SET_CONFIGURATION_INCOMPATIBLE;
 import static io.ostraka.core.error.ErrorCode.NODE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
-import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.raft.RaftGroup;
@@ -23,8 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.bson.BsonDocument;
@@ -36,18 +31,14 @@ import org.slf4j.LoggerFactory;
 public final class SetChanges {
     private static final Logger LOG = LoggerFactory.getLogger(SetChanges.class);
 
-    /** Within which a new member makes its part of the group. */
-    private static final long JOIN_MILLIS = 60_000;
-
-    private static final int PRIORITY_SCALE = 1000;
-
     private final ReplicaSet set;
     private final ReentrantLock changing = new ReentrantLock();
-    private final ReentrantLock following = new ReentrantLock();
+    final RaftMembership membership;
     private final Promise promise;
 
     SetChanges(ReplicaSet set) {
         this.set = set;
+        membership = new RaftMembership(set);
         promise = new Promise(set.parts().clock());
     }
 
@@ -68,7 +59,7 @@ public final class SetChanges {
                 return;
             }
             boolean begun = hasBegun(operation);
-            if (!begun && !(set.group().current() instanceof NoGroup)) {
+            if (!begun && !set.isFree()) {
                 throw ALREADY_INITIALIZED.because("already initialized");
             }
             SetConfig config = given.orElseGet(() ->
@@ -87,7 +78,7 @@ public final class SetChanges {
                         .become(RaftGroup.create(
                                 ReplicaSet.settings(set.parts(), set.calls()),
                                 set.parts().ids().uuid(),
-                                List.of(raftMember(set.parts().self(), self))));
+                                List.of(RaftMembership.raftMember(set.parts().self(), self))));
             }
             awaitLeadership(operation);
             SetConfig made = config.with(config.version(), set.term()).withSetId(newSetId());
@@ -100,7 +91,7 @@ public final class SetChanges {
                             "Using data format {format}: {host} is unreachable or runs an older release",
                             set.format().current(),
                             host));
-            follow(operation);
+            membership.follow(operation);
         });
     }
 
@@ -170,7 +161,7 @@ public final class SetChanges {
     public void promise(UUID maker, boolean give) {
         if (!give) {
             promise.withdraw(maker);
-        } else if (set.group().current() instanceof NoGroup) {
+        } else if (set.isFree()) {
             promise.give(maker);
         } else {
             throw ALREADY_INITIALIZED.because(
@@ -247,27 +238,31 @@ public final class SetChanges {
         return id;
     }
 
-    /**
-     * Changes the configuration; done when the group has followed.
-     *
-     * @throws CommandException 103 NewReplicaSetConfigurationIncompatible, 10107, and as {@link #initiate}
-     */
-    public void reconfigure(SetConfig wanted, boolean force, Operation operation) {
+    /** Changes the configuration, and returns the reply's fields once the group has followed. */
+    public BsonDocument reconfigure(SetConfig wanted, boolean force, Operation operation) {
+        if (force && set.raft().isPresent() && set.known().isPresent()) {
+            return new ForcedReconfiguration(set, wanted, operation).run();
+        }
+        reconfigureOnPrimary(wanted, force, operation);
+        return new BsonDocument();
+    }
+
+    void reconfigureOnPrimary(SetConfig wanted, boolean force, Operation operation) {
         change(() -> {
             if (set.group().leadership().isEmpty()) {
-                throw NOT_WRITABLE_PRIMARY.because(
-                        force
-                                ? "replSetReconfig requires a primary, even with force. If a majority is permanently lost, "
-                                        + "see docs/operations/recovery.md."
-                                : "New config can only be accepted by the primary");
+                throw NOT_WRITABLE_PRIMARY.because("New config can only be accepted by the primary");
             }
+            readdress(operation);
             SetConfig present = set.config().orElseThrow(ReplicaSet::notInitialized);
-            check(present, wanted, force);
-            replace(
-                    present,
-                    present.electionTimeoutMillis() == 0 ? wanted.withoutShownElectionTimeout() : wanted,
-                    operation);
+            replace(present, checked(present, wanted, force), operation);
         });
+    }
+
+    /** Returns the configuration to store, or throws NewReplicaSetConfigurationIncompatible. */
+    static SetConfig checked(SetConfig present, SetConfig wanted, boolean force) {
+        SetConfig next = force ? wanted.with(Math.max(wanted.version(), present.version() + 1), wanted.term()) : wanted;
+        check(present, next, force);
+        return present.electionTimeoutMillis() == 0 ? next.withoutShownElectionTimeout() : next;
     }
 
     private void replace(SetConfig present, SetConfig wanted, Operation operation) {
@@ -297,7 +292,7 @@ public final class SetChanges {
         SetConfig changed = wanted.with(wanted.version(), set.term())
                 .withSetId(set.config().flatMap(SetConfig::setId).orElseGet(this::newSetId));
         store(new KnownSet(changed, next.ids()), operation);
-        follow(operation);
+        membership.follow(operation);
     }
 
     private ObjectId newSetId() {
@@ -349,11 +344,15 @@ public final class SetChanges {
 
     /** Makes a group on Raft of a set of one: its state is what the new log begins after. */
     void grow(Operation operation) {
+        grow(0, operation);
+    }
+
+    void grow(long minTerm, Operation operation) {
         set.parts().engine().files().checkNotFrozen("start replication");
         SetConfig.Member self = set.self().orElseThrow(ReplicaSet::notInitialized);
         UUID incarnation = set.parts().ids().uuid();
         set.group().current().close();
-        long term = set.term();
+        long term = Math.max(minTerm, set.term());
         set.parts().machine().withRaftLog().moveTo(RaftGroup.firstPosition(incarnation));
 
         set.group()
@@ -361,7 +360,7 @@ public final class SetChanges {
                         term,
                         ReplicaSet.settings(set.parts(), set.calls()),
                         incarnation,
-                        raftMember(set.parts().self(), self)));
+                        RaftMembership.raftMember(set.parts().self(), self)));
         awaitLeadership(operation);
     }
 
@@ -374,7 +373,7 @@ public final class SetChanges {
      */
     public void join(
             String name, UUID incarnation, UUID leader, Optional<List<RaftMember>> members, Operation operation) {
-        awaitTurn(changing, operation);
+        RaftMembership.awaitTurn(changing, operation);
         try {
             boolean there = set.raft()
                     .map(raft -> raft.incarnation().equals(incarnation))
@@ -393,214 +392,35 @@ public final class SetChanges {
                         set.parts().name(), name);
             }
             promise.check(leader);
+            set.superseded().discardLog();
             set.group()
                     .become(RaftGroup.create(
                             ReplicaSet.settings(set.parts(), set.calls()), incarnation, members.orElse(List.of())));
+            set.superseded().clear();
         } finally {
             changing.unlock();
         }
     }
 
-    /** Goes on with a change that did not come to its end, unless one is under way. For the leader. */
+    /** Continues an unfinished change, and resyncs members that have lost their data. Runs on the primary. */
     public void followAgain(Operation operation) {
-        if (changing.tryLock()) {
-            try {
-                readdress(operation);
-                follow(operation);
-            } finally {
-                changing.unlock();
-            }
-        }
-    }
-
-    /** Brings the group to the stored configuration, one step at a time. For the leader. */
-    private void follow(Operation operation) {
-        // Whoever changed the configuration and the primary's own task would both add the same member.
-        awaitTurn(following, operation);
-        try {
-            followAlone(operation);
-        } finally {
-            following.unlock();
-        }
-    }
-
-    private static void awaitTurn(ReentrantLock lock, Operation operation) {
-        while (!lock.tryLock()) {
-            operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
-        }
-    }
-
-    private void followAlone(Operation operation) {
-        Optional<RaftGroup> raft = set.raft();
-        while (raft.isPresent() && set.group().leadership().isPresent()) {
-            KnownSet known = set.known().orElseThrow(ReplicaSet::notInitialized);
-            List<RaftMember> before = present(raft.get(), known);
-            List<RaftMember> next = nextStep(raft.get(), before, known, operation);
-            if (next.equals(before)) {
-                return;
-            }
-            awaitChange(raft.get().setMembers(next), operation);
-            for (RaftMember member : next) {
-                if (before.stream().noneMatch(there -> there.id().equals(member.id()))) {
-                    awaitSettled(known, member, operation);
-                }
-            }
-        }
-    }
-
-    /** Waits until a new member knows that it is one, so that the set can do without another from now on. */
-    private void awaitSettled(KnownSet known, RaftMember added, Operation operation) {
-        Optional<SetConfig.Member> member = known.member(added.id());
-        long end = set.parts().clock().nanos() + ReplicaSet.ASKS_MILLIS * 1_000_000;
-        while (member.isPresent() && set.parts().clock().nanos() - end < 0) {
-            boolean settled = set.about(member.get(), operation)
-                    .map(about -> about.getBoolean("settled").getValue())
-                    .orElse(false);
-            if (settled) {
-                return;
-            }
-            operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
-        }
-    }
-
-    /** Who is in the group, at the addresses of the configuration: Ratis does not follow a change of an address alone. */
-    private static List<RaftMember> present(RaftGroup raft, KnownSet known) {
-        Map<UUID, String> addresses = known.addresses();
-        return raft.members().stream()
-                .map(member -> member.at(addresses.getOrDefault(member.id(), member.address())))
-                .toList();
-    }
-
-    private List<RaftMember> nextStep(RaftGroup raft, List<RaftMember> present, KnownSet known, Operation operation) {
-        List<RaftMember> next = new ArrayList<>(present);
-        for (int i = 0; i < next.size(); i++) {
-            RaftMember member = next.get(i);
-            Optional<RaftMember> wanted =
-                    known.member(member.id()).map(found -> wanted(raft, known, member.id(), found, operation));
-            if (wanted.isPresent() && !wanted.get().equals(member)) {
-                next.set(i, wanted.get());
-                if (wanted.get().votes() != member.votes()) {
-                    return next;
-                }
-            }
-        }
-        if (!next.equals(present)) {
-            return next;
-        }
-        for (SetConfig.Member member : known.config().members()) {
-            UUID id = known.ids().get(member.id());
-            if (present.stream().noneMatch(there -> there.id().equals(id))) {
-                RaftMember added = raftMember(id, member);
-                next.add(added);
-                Optional<BsonDocument> listenTo =
-                        member.votes() ? Optional.empty() : Optional.of(RaftMembers.toBson(next));
-                join(member, raft, listenTo, operation);
-                return next;
-            }
-        }
-        for (RaftMember member : present) {
-            if (known.member(member.id()).isEmpty()) {
-                next.remove(member);
-                return next;
-            }
-        }
-        return next;
-    }
-
-    /**
-     * What the group is to know of a member. One that does not stand for election now has no higher priority than the leader:
-     * Ratis would refuse writes to give way to it, again and again.
-     */
-    private RaftMember wanted(RaftGroup raft, KnownSet known, UUID id, SetConfig.Member found, Operation operation) {
-        RaftMember member = raftMember(id, found);
-        int own = known.member(set.parts().self())
-                .map(self -> Math.max(1, raftMember(id, self).priority()))
-                .orElse(1);
-        boolean answers = raft.silence().getOrDefault(id, Long.MAX_VALUE) < ReplicaSet.ASKS_MILLIS;
-        if (member.priority() <= own || !answers) {
-            return member;
-        }
-        boolean frozen = set.about(found, operation)
-                .map(about -> about.getBoolean("frozen").getValue())
-                .orElse(false);
-        return frozen ? member.withPriority(own) : member;
-    }
-
-    /**
-     * Gives the leadership to another member; to any, if none is named. Ratis gives it to nobody below the highest priority,
-     * so the others come down to the heir's. The next leader has them as configured again, once they stand for election.
-     *
-     * @throws CompletionException if nobody takes it
-     */
-    void transfer(RaftGroup raft, Optional<UUID> heir, Operation operation) {
-        List<RaftMember> members = raft.members();
-        int most = members.stream()
-                .filter(member -> member.priority() > 0)
-                .filter(member -> heir.isEmpty() || heir.get().equals(member.id()))
-                .mapToInt(RaftMember::priority)
-                .min()
-                .orElse(1);
-        if (members.stream().allMatch(member -> member.priority() <= most)) {
-            await(raft.transfer(heir, ReplicaSet.ASKS_MILLIS), operation);
+        Optional<KnownSet> known = set.known();
+        Optional<KnownSet> replaced = known.flatMap(present -> MemberReplacement.find(set, present, operation));
+        if (known.isEmpty() || !changing.tryLock()) {
             return;
         }
-        awaitTurn(following, operation); // who brings the group to its configuration would raise them again
         try {
-            List<RaftMember> lowered = raft.members().stream()
-                    .map(member -> member.withPriority(Math.min(member.priority(), most)))
-                    .toList();
-            await(raft.setMembers(lowered), operation); // one after the other: Ratis answers under its lock
-            await(raft.transfer(heir, ReplicaSet.ASKS_MILLIS), operation);
-        } finally {
-            following.unlock();
-        }
-    }
-
-    private void join(SetConfig.Member member, RaftGroup raft, Optional<BsonDocument> listenTo, Operation operation) {
-        try {
-            set.calls()
-                    .join(
-                            set.addressOf(member),
-                            set.parts().name(),
-                            raft.incarnation(),
-                            set.parts().self(),
-                            listenTo,
-                            ReplicaSet.bounded(operation, JOIN_MILLIS));
-        } catch (CommandException failed) {
-            operation.checkAlive();
-            boolean refused = failed.code().kind() == ErrorCode.Kind.USER && failed.code() != MAX_TIME_MS_EXPIRED;
-            if (refused) {
-                throw failed;
+            if (replaced.isPresent() && known.equals(set.known())) {
+                store(replaced.get(), operation);
             }
-            throw notYet(member.host() + " could not join: " + failed.getMessage());
+            readdress(operation);
+        } finally {
+            changing.unlock();
         }
+        membership.follow(operation);
     }
 
-    private static CommandException notYet(String why) {
-        return OPERATION_FAILED.because(
-                "Reconfiguration is incomplete: %s. The configuration is stored, and the primary will keep retrying.",
-                why);
-    }
-
-    private static RaftMember raftMember(UUID id, SetConfig.Member member) {
-        // Ratis's are whole numbers, and a member of 0.5 gives way to one of 1.
-        int priority = (int) Math.ceil(member.priority() * PRIORITY_SCALE);
-        return new RaftMember(id, member.host(), priority, member.votes());
-    }
-
-    private static void await(CompletableFuture<Void> done, Operation operation) {
-        Void unused = operation.await(done);
-    }
-
-    private void awaitChange(CompletableFuture<Void> change, Operation operation) {
-        try {
-            await(change, operation);
-        } catch (CompletionException failed) {
-            throw notYet(failed.getCause().getMessage());
-        }
-    }
-
-    private void store(KnownSet next, Operation operation) {
+    void store(KnownSet next, Operation operation) {
         set.write().run(List.of(ReplicaSet.CONFIG), List.of(), operation, evaluation -> {
             evaluation.put(ReplicaSet.CONFIG, next.toBson());
             return null;
@@ -611,9 +431,10 @@ public final class SetChanges {
                 "Replica set {replicaSet} has configuration version {version}",
                 set.parts().name(),
                 next.config().version());
+        set.calls().lookUp();
     }
 
-    private void awaitLeadership(Operation operation) {
+    void awaitLeadership(Operation operation) {
         while (set.group().leadership().isEmpty()) {
             operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
         }

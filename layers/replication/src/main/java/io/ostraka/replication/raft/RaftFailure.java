@@ -8,7 +8,7 @@ public final class RaftFailure extends RuntimeException {
 
     /** What to do about a member whose files are damaged. */
     static final String FILL_AGAIN =
-            "Resync this member: empty its data directory, then rs.remove() and rs.add() it. See docs/operations/recovery.md.";
+            "Resync this member: start it with an empty data directory. See docs/operations/recovery.md.";
 
     RaftFailure(String message, Throwable cause) {
         super(message, cause);

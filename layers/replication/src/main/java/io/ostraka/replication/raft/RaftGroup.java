@@ -41,6 +41,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
@@ -521,6 +522,15 @@ public final class RaftGroup implements ReplicaGroup {
     public long electionTimeoutMillis() {
         election.configure(settings.electionTimeoutMillis().getAsLong());
         return election.millis();
+    }
+
+    /** Returns the position of the last entry in the log, committed or not. */
+    public LogPosition logEnd() {
+        TermIndex last = Optional.ofNullable(division().getRaftLog().getLastEntryTermIndex())
+                .filter(end ->
+                        end.getIndex() >= applier.getLastAppliedTermIndex().getIndex())
+                .orElseGet(applier::getLastAppliedTermIndex);
+        return new LogPosition(incarnation, Math.max(0, last.getTerm()), Math.max(0, last.getIndex()));
     }
 
     /** The latest term this member knows. */

@@ -33,11 +33,11 @@ public record Stamp(int format, String program, UUID clusterId, UUID memberId, S
     }
 
     /** Whether a folder has one. */
-    static boolean isIn(Path folder) {
+    public static boolean isIn(Path folder) {
         return Files.exists(folder.resolve(FILE));
     }
 
-    static Stamp read(Path folder) throws IOException {
+    public static Stamp read(Path folder) throws IOException {
         Map<String, String> lines = new HashMap<>();
         for (String line : text(folder).split("\n")) {
             int equals = line.indexOf('=');
@@ -100,7 +100,7 @@ public record Stamp(int format, String program, UUID clusterId, UUID memberId, S
     }
 
     /** Replaces the stamp at once: a crash leaves the old or the new one. */
-    void write(Path folder) throws IOException {
+    public void write(Path folder) throws IOException {
         String text = "format=" + format + "\nprogram=" + program + "\ncluster=" + clusterId + "\nmember=" + memberId
                 + "\nicu=" + icu;
         CheckedFile.replace(folder.resolve(FILE), text);

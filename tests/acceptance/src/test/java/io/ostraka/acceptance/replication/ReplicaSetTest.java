@@ -335,19 +335,7 @@ class ReplicaSetTest {
             }
             members.stop(1);
             members.stop(2);
-            try (MongoClient client = members.direct(0)) {
-                Awaiting.await(() -> !client.getDatabase("admin")
-                        .runCommand(new Document("hello", 1))
-                        .getBoolean("isWritablePrimary"));
-                Document forced = config(members, 0);
-                forced.getList("members", Document.class).removeIf(each -> each.getInteger("_id") != 0);
-                assertThatThrownBy(() -> client.getDatabase("admin")
-                                .runCommand(new Document(
-                                                "replSetReconfig",
-                                                forced.append("version", forced.getInteger("version") + 1))
-                                        .append("force", true)))
-                        .hasMessageContaining("docs/operations/recovery.md");
-            }
+
             members.stop(0);
             members.requestRecovery(0);
             members.restart(0);

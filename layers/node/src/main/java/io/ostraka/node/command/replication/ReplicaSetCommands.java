@@ -17,6 +17,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.OplogBounds;
+import io.ostraka.node.set.MemberRequests.ForceRequest;
 import io.ostraka.node.set.MemberRequests.JoinSetRequest;
 import io.ostraka.node.set.MemberRequests.MemberStatusRequest;
 import io.ostraka.node.set.MemberRequests.NoopRequest;
@@ -30,8 +31,6 @@ import io.ostraka.storage.directory.Stamp;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import org.bson.BsonBinary;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
@@ -122,6 +121,11 @@ public final class ReplicaSetCommands {
                         .handle(this::raft),
                 CommandSpec.internal(JoinSetRequest.NAME, CommandRequirements.Kind.CONTROL, JoinSetRequest::parse)
                         .handle(this::join),
+                CommandSpec.internal(ForceRequest.NAME, CommandRequirements.Kind.CONTROL, ForceRequest::parse)
+                        .handle((request, _) -> {
+                            set.force(request);
+                            return new BsonDocument();
+                        }),
                 CommandSpec.internal(PromiseRequest.NAME, CommandRequirements.Kind.CONTROL, PromiseRequest::parse)
                         .handle(this::promise),
                 CommandSpec.internal(NoopRequest.NAME, CommandRequirements.Kind.CONTROL, NoopRequest::parse)
@@ -190,8 +194,7 @@ public final class ReplicaSetCommands {
     }
 
     private BsonDocument reconfig(Reconfig request, Operation operation) {
-        set.changes().reconfigure(request.config(), request.force(), operation);
-        return new BsonDocument();
+        return set.changes().reconfigure(request.config(), request.force(), operation);
     }
 
     private static StepDown stepDown(Fields fields) {
@@ -271,10 +274,7 @@ public final class ReplicaSetCommands {
     }
 
     private BsonDocument raft(RaftRequest message, Operation operation) {
-        byte[] request = message.message();
-        return new BsonDocument("ok", new BsonInt32(1))
-                .append("body", new BsonBinary(set.answer(request)))
-                .append(RaftRequest.SNAPPY, BsonBoolean.TRUE);
+        return set.answer(message.message());
     }
 
     /** Routers of earlier releases send this before a snapshot read. */

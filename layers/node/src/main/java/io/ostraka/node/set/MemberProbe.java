@@ -1,0 +1,82 @@
+package io.ostraka.node.set;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.UUID;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+
+/** What the process at an address reported in {@link ReplicaSet#about}. */
+@NullMarked
+record MemberProbe(String host, BsonDocument status) {
+    /** The term and index of the last entry in the member's Raft log. */
+    static final String LOG_END = "logEnd";
+
+    /** The IDs in the member's configuration. */
+    static final String MEMBERS = "members";
+
+    /** Returns empty unless a process with this replica set's name replies. */
+    static Optional<MemberProbe> of(ReplicaSet set, String host, Operation operation) {
+        return of(set.calls(), set.name(), host, operation);
+    }
+
+    static Optional<MemberProbe> of(MemberCalls calls, String setName, String host, Operation operation) {
+        try {
+            return Optional.of(new MemberProbe(host, calls.about(host, ReplicaSet.bounded(operation))))
+                    .filter(probe -> probe.text("set").equals(setName));
+        } catch (CommandException unreachable) {
+            operation.checkAlive();
+            return Optional.empty();
+        }
+    }
+
+    private String text(String field) {
+        return status.getString(field, new BsonString("")).getValue();
+    }
+
+    UUID id() {
+        return UUID.fromString(text("id"));
+    }
+
+    String process() {
+        return text(SetIdentity.PROCESS_FIELD);
+    }
+
+    MemberState state() {
+        return MemberState.of(status.getInt32("state").getValue());
+    }
+
+    boolean isFree() {
+        return status.getBoolean("free").getValue();
+    }
+
+    boolean isInGroupOf(ReplicaSet set) {
+        return set.raft()
+                .filter(raft -> raft.incarnation().toString().equals(text("incarnation")))
+                .isPresent();
+    }
+
+    boolean hasMember(UUID member) {
+        return status.getArray(MEMBERS, new BsonArray()).contains(new BsonString(member.toString()));
+    }
+
+    /** Orders members as an election would. */
+    int compareLog(MemberProbe other) {
+        return Arrays.compare(logEnd(), other.logEnd());
+    }
+
+    private long[] logEnd() {
+        if (!status.isArray(LOG_END)) {
+            throw ErrorCode.ILLEGAL_OPERATION.because(
+                    "Cannot force the configuration: %s runs an earlier release. Upgrade it first.", host);
+        }
+        return status.getArray(LOG_END).stream()
+                .mapToLong(value -> value.asInt64().getValue())
+                .toArray();
+    }
+}

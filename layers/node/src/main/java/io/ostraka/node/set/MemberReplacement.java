@@ -1,0 +1,48 @@
+package io.ostraka.node.set;
+
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.replication.raft.RaftGroup;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds members that were restarted with an empty directory. Each has a new ID, so Raft adds it as another member: it has
+ * forgotten no vote, and gets one only after it has caught up.
+ */
+@NullMarked
+final class MemberReplacement {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberReplacement.class);
+    private static final long MIN_SILENCE_MILLIS = 2_000;
+
+    private MemberReplacement() {}
+
+    /** Returns the configuration with the new IDs, if there are any. */
+    static Optional<KnownSet> find(ReplicaSet set, KnownSet known, Operation operation) {
+        Map<UUID, Long> silence = set.raft().map(RaftGroup::silence).orElse(Map.of());
+        Map<Integer, UUID> ids = new HashMap<>(known.ids());
+        known.ids().forEach((number, id) -> {
+            if (!id.equals(set.parts().self()) && silence.getOrDefault(id, Long.MAX_VALUE) >= MIN_SILENCE_MILLIS) {
+                MemberProbe.of(set, set.addressOf(known.member(id).orElseThrow()), operation)
+                        .filter(found -> !ids.containsValue(found.id())
+                                && (found.isFree()
+                                        || (found.isInGroupOf(set) && found.state() == MemberState.STARTUP2)))
+                        .ifPresent(found -> {
+                            set.format().checkJoining(found.host(), found.status());
+                            LogEvent.log(
+                                    LOG.atWarn(),
+                                    20_001_001,
+                                    "Member {host} has no data and will be resynced",
+                                    found.host());
+                            ids.put(number, found.id());
+                        });
+            }
+        });
+        return ids.equals(known.ids()) ? Optional.empty() : Optional.of(new KnownSet(known.config(), ids));
+    }
+}

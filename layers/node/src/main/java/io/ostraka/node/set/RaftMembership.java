@@ -1,0 +1,233 @@
+package io.ostraka.node.set;
+
+import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
+import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.replication.raft.RaftGroup;
+import io.ostraka.replication.raft.RaftMember;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.ReentrantLock;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** Brings the members and priorities of the Raft group into line with the stored configuration. Runs on the primary. Thread-safe. */
+@NullMarked
+final class RaftMembership {
+    private static final long JOIN_MILLIS = 60_000;
+    private static final int PRIORITY_SCALE = 1000;
+
+    private final ReplicaSet set;
+    private final ReentrantLock following = new ReentrantLock();
+
+    RaftMembership(ReplicaSet set) {
+        this.set = set;
+    }
+
+    /** Changes one member at a time, and returns when all have caught up. */
+    void follow(Operation operation) {
+        // A reconfiguration and the primary's own task would both add the same member.
+        awaitTurn(following, operation);
+        try {
+            followAlone(operation);
+        } finally {
+            following.unlock();
+        }
+    }
+
+    static void awaitTurn(ReentrantLock lock, Operation operation) {
+        while (!lock.tryLock()) {
+            operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
+        }
+    }
+
+    private void followAlone(Operation operation) {
+        Optional<RaftGroup> raft = set.raft();
+        while (raft.isPresent() && set.group().leadership().isPresent()) {
+            KnownSet known = set.known().orElseThrow(ReplicaSet::notInitialized);
+            List<RaftMember> before = present(raft.get(), known);
+            List<RaftMember> next = nextStep(raft.get(), before, known, operation);
+            if (next.equals(before)) {
+                return;
+            }
+            awaitChange(raft.get().setMembers(next), operation);
+            for (RaftMember member : next) {
+                if (before.stream().noneMatch(there -> there.id().equals(member.id()))) {
+                    awaitSettled(known, member, operation);
+                }
+            }
+        }
+    }
+
+    /** Waits until a new member has the configuration that lets it vote. */
+    private void awaitSettled(KnownSet known, RaftMember added, Operation operation) {
+        Optional<SetConfig.Member> member = known.member(added.id());
+        long end = set.parts().clock().nanos() + ReplicaSet.ASKS_MILLIS * 1_000_000;
+        while (member.isPresent() && set.parts().clock().nanos() - end < 0) {
+            boolean settled = set.about(member.get(), operation)
+                    .map(about -> about.getBoolean("settled").getValue())
+                    .orElse(false);
+            if (settled) {
+                return;
+            }
+            operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
+        }
+    }
+
+    /** Returns the members at their configured addresses. Ratis ignores a change of only an address. */
+    private static List<RaftMember> present(RaftGroup raft, KnownSet known) {
+        Map<UUID, String> addresses = known.addresses();
+        return raft.members().stream()
+                .map(member -> member.at(addresses.getOrDefault(member.id(), member.address())))
+                .toList();
+    }
+
+    private List<RaftMember> nextStep(RaftGroup raft, List<RaftMember> present, KnownSet known, Operation operation) {
+        List<RaftMember> next = new ArrayList<>(present);
+        for (int i = 0; i < next.size(); i++) {
+            RaftMember member = next.get(i);
+            Optional<RaftMember> wanted =
+                    known.member(member.id()).map(found -> wanted(raft, known, member.id(), found, operation));
+            if (wanted.isPresent() && !wanted.get().equals(member)) {
+                next.set(i, wanted.get());
+                if (wanted.get().votes() != member.votes()) {
+                    return next;
+                }
+            }
+        }
+        if (!next.equals(present)) {
+            return next;
+        }
+        CommandException unreachable = null;
+        for (SetConfig.Member member : known.config().members()) {
+            UUID id = Objects.requireNonNull(known.ids().get(member.id()));
+            if (present.stream().noneMatch(there -> there.id().equals(id))) {
+                RaftMember added = raftMember(id, member);
+                next.add(added);
+                Optional<BsonDocument> listenTo =
+                        member.votes() ? Optional.empty() : Optional.of(RaftMembers.toBson(next));
+                try {
+                    join(member, id, raft, listenTo, operation);
+                    return next;
+                } catch (CommandException e) {
+                    operation.checkAlive();
+                    unreachable = e; // It must not keep the others out.
+                    next.remove(added);
+                }
+            }
+        }
+        if (unreachable != null) {
+            throw unreachable;
+        }
+        for (RaftMember member : present) {
+            if (known.member(member.id()).isEmpty()) {
+                next.remove(member);
+                return next;
+            }
+        }
+        return next;
+    }
+
+    /** Caps the priority of a frozen member. Ratis would keep rejecting writes to hand over to it. */
+    private RaftMember wanted(RaftGroup raft, KnownSet known, UUID id, SetConfig.Member found, Operation operation) {
+        RaftMember member = raftMember(id, found);
+        int own = known.member(set.parts().self())
+                .map(self -> Math.max(1, raftMember(id, self).priority()))
+                .orElse(1);
+        boolean answers = raft.silence().getOrDefault(id, Long.MAX_VALUE) < ReplicaSet.ASKS_MILLIS;
+        if (member.priority() <= own || !answers) {
+            return member;
+        }
+        boolean frozen = set.about(found, operation)
+                .map(about -> about.getBoolean("frozen").getValue())
+                .orElse(false);
+        return frozen ? member.withPriority(own) : member;
+    }
+
+    /** Transfers leadership, or throws CompletionException. Ratis needs the successor to have the highest priority, so the others are lowered until the next primary restores them. */
+    void transfer(RaftGroup raft, Optional<UUID> successor, Operation operation) {
+        List<RaftMember> members = raft.members();
+        int most = members.stream()
+                .filter(member -> member.priority() > 0)
+                .filter(member -> successor.isEmpty() || successor.get().equals(member.id()))
+                .mapToInt(RaftMember::priority)
+                .min()
+                .orElse(1);
+        if (members.stream().allMatch(member -> member.priority() <= most)) {
+            await(raft.transfer(successor, ReplicaSet.ASKS_MILLIS), operation);
+            return;
+        }
+        awaitTurn(following, operation); // Otherwise follow() would raise them again.
+        try {
+            List<RaftMember> lowered = raft.members().stream()
+                    .map(member -> member.withPriority(Math.min(member.priority(), most)))
+                    .toList();
+            await(raft.setMembers(lowered), operation); // Not chained: Ratis completes this under its lock.
+            await(raft.transfer(successor, ReplicaSet.ASKS_MILLIS), operation);
+        } finally {
+            following.unlock();
+        }
+    }
+
+    private void join(
+            SetConfig.Member member, UUID id, RaftGroup raft, Optional<BsonDocument> listenTo, Operation operation) {
+        // Joining would discard the log of a lost member that has returned.
+        if (MemberProbe.of(set, set.addressOf(member), operation)
+                .filter(found -> found.id().equals(id))
+                .isEmpty()) {
+            throw notYet(member.host() + " is unreachable, or has another data directory");
+        }
+        try {
+            set.calls()
+                    .join(
+                            set.addressOf(member),
+                            set.parts().name(),
+                            raft.incarnation(),
+                            set.parts().self(),
+                            listenTo,
+                            ReplicaSet.bounded(operation, JOIN_MILLIS));
+        } catch (CommandException failed) {
+            operation.checkAlive();
+            boolean refused = failed.code().kind() == ErrorCode.Kind.USER && failed.code() != MAX_TIME_MS_EXPIRED;
+            if (refused) {
+                throw failed;
+            }
+            throw notYet(member.host() + " could not join: " + failed.getMessage());
+        }
+    }
+
+    private static CommandException notYet(String why) {
+        return OPERATION_FAILED.because(
+                "Reconfiguration is incomplete: %s. The configuration is stored, and the primary will keep retrying.",
+                why);
+    }
+
+    static RaftMember raftMember(UUID id, SetConfig.Member member) {
+        // Ratis's priorities are integers.
+        int priority = (int) Math.ceil(member.priority() * PRIORITY_SCALE);
+        return new RaftMember(id, member.host(), priority, member.votes());
+    }
+
+    private static void await(CompletableFuture<Void> done, Operation operation) {
+        var _ = operation.await(done);
+    }
+
+    private void awaitChange(CompletableFuture<Void> change, Operation operation) {
+        try {
+            await(change, operation);
+        } catch (CompletionException failed) {
+            throw notYet(String.valueOf(
+                    Objects.requireNonNullElse(failed.getCause(), failed).getMessage()));
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.ostraka.node.set;
+
+import io.ostraka.core.file.Directories;
+import io.ostraka.core.file.Durable;
+import io.ostraka.core.key.KeyString;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.node.view.Lookup;
+import io.ostraka.node.view.View;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops the members of a Raft group that a forced reconfiguration has replaced. The new group names the old one when it
+ * rejects their requests. They then keep their data, but serve nothing. Thread-safe.
+ */
+@NullMarked
+public final class SupersededGroups {
+    /** The field of a reply, and the ID of the stored document, that lists the replaced groups. */
+    public static final String FIELD = "superseded";
+
+    private static final Logger LOG = LoggerFactory.getLogger(SupersededGroups.class);
+
+    private final ReplicaSet set;
+    private final AtomicBoolean stopping = new AtomicBoolean();
+    private volatile boolean superseded;
+
+    SupersededGroups(ReplicaSet set) {
+        this.set = set;
+        superseded = isMarked(set.parts().folder());
+    }
+
+    private static Path marker(Path member) {
+        return RaftFolder.of(member).resolve(FIELD);
+    }
+
+    static boolean isMarked(Path member) {
+        return Files.exists(marker(member));
+    }
+
+    /** Whether this member's own group was replaced. */
+    boolean isSuperseded() {
+        return superseded;
+    }
+
+    public BsonArray all() {
+        try (View view = set.parts().views().open()) {
+            return view.find(ReplicaSet.CONFIG)
+                    .flatMap(entry -> Lookup.byId(view, entry, KeyString.of(new BsonString(FIELD))))
+                    .map(found -> found.document().toBson().getArray("groups"))
+                    .orElseGet(BsonArray::new);
+        }
+    }
+
+    /** Stores a configuration together with the group that it replaces. */
+    void record(UUID replaced, KnownSet next, Operation operation) {
+        BsonArray groups = all();
+        groups.add(new BsonString(replaced.toString()));
+        var _ = set.write().run(List.of(ReplicaSet.CONFIG), List.of(), operation, write -> {
+            write.put(ReplicaSet.CONFIG, new BsonDocument("_id", new BsonString(FIELD)).append("groups", groups));
+            write.put(ReplicaSet.CONFIG, next.toBson());
+            return true;
+        });
+    }
+
+    /** Handles another member's list. The calling thread belongs to the group, so it cannot close it. */
+    void received(BsonArray groups) {
+        set.raft()
+                .filter(raft ->
+                        groups.contains(new BsonString(raft.incarnation().toString())))
+                .ifPresent(raft -> {
+                    raft.withhold(true);
+                    if (stopping.compareAndSet(false, true)) {
+                        Thread.ofPlatform().daemon().name("superseded").start(() -> {
+                            try {
+                                stop(raft.incarnation());
+                            } finally {
+                                stopping.set(false);
+                            }
+                        });
+                    }
+                });
+    }
+
+    /** Leaves a group for good, if this member is still in it. */
+    synchronized void stop(UUID group) {
+        if (set.raft().filter(raft -> raft.incarnation().equals(group)).isPresent()) {
+            superseded = true;
+            set.leaveGroup();
+            LogEvent.log(
+                    LOG.atError(),
+                    20_001_003,
+                    "A forced reconfiguration has replaced this member's replica set. Unless it kept this member, see docs/operations/recovery.md");
+            try {
+                Durable.replace(marker(set.parts().folder()), "");
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    /** Prepares a survivor for the new group, whose checkpoint will replace its data. */
+    synchronized void discardLog() {
+        try {
+            if (superseded) {
+                Directories.delete(RaftFolder.of(set.parts().folder()));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    void clear() {
+        superseded = false;
+    }
+}

@@ -1,0 +1,159 @@
+package io.ostraka.acceptance.recovery;
+
+import static io.ostraka.acceptance.recovery.LocalMembers.documents;
+import static io.ostraka.acceptance.recovery.ReplicaSets.data;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mongodb.MongoException;
+import com.mongodb.WriteConcern;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import io.ostraka.acceptance.recovery.LocalMembers.Node;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.InProcess;
+import io.ostraka.core.file.Directories;
+import io.ostraka.server.process.MemberProcess.Kind;
+import io.ostraka.server.process.RouterProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members lose their disks, their addresses or their majority. */
+@Timeout(180)
+class MemberReplacementTest {
+    @TempDir
+    Path root;
+
+    private final LocalMembers members = new LocalMembers();
+
+    @AfterEach
+    void close() {
+        members.close();
+    }
+
+    private List<Node> start(int size) {
+        List<Node> nodes = members.replicaSet(Kind.ALONE, root, size);
+        data(nodes.getFirst().client()).withWriteConcern(new WriteConcern(size)).insertMany(documents(0, 100, 10));
+        return nodes;
+    }
+
+    private static Document force(Node on, List<Node> wanted) {
+        Document config =
+                ReplicaSets.config(1, wanted.stream().map(Node::address).toArray(String[]::new));
+        return on.admin()
+                .run(new Document(
+                                "replSetReconfig",
+                                config.append("_id", on.process().settings().setName()))
+                        .append("force", true));
+    }
+
+    private static void awaitCopy(Node primary, Node secondary) {
+        Awaiting.await(() -> ReplicaSets.hasHash(secondary.client(), ReplicaSets.hash(primary.client())));
+    }
+
+    @Test
+    void anEmptiedMemberAndADamagedOneAreResynced() throws IOException {
+        List<Node> nodes = start(3);
+        Node primary = nodes.getFirst();
+        nodes.get(1).close();
+        Directories.delete(nodes.get(1).directory());
+        Node emptied = members.restart(nodes.get(1));
+        awaitCopy(primary, emptied);
+        var group = primary.process().member().set().raft().orElseThrow();
+        Awaiting.await(() -> group.isSettled()
+                && group.members().stream()
+                        .noneMatch(member -> member.id()
+                                .equals(nodes.get(1).process().member().stamp().memberId())));
+
+        Node damaged = nodes.getLast();
+        Awaiting.await(() -> Files.exists(damaged.directory().resolve("ostraka.hosts")));
+        damaged.close();
+        data(primary.client()).insertMany(documents(100, 110, 10));
+        Files.writeString(damaged.directory().resolve("db/CURRENT"), "damaged");
+        awaitCopy(primary, members.restart(damaged));
+        Awaiting.await(() -> !Files.exists(damaged.directory().resolve("ostraka.damaged")));
+        assertThat(data(primary.client()).countDocuments()).isEqualTo(110);
+    }
+
+    @Test
+    void theNewestSurvivorContinuesAndTheLostMembersStayOut() {
+        List<Node> nodes = start(5);
+        nodes.get(4).close();
+        Node newest = nodes.get(3);
+        data(nodes.getFirst().client()).withWriteConcern(new WriteConcern(4)).insertMany(documents(100, 110, 10));
+        List<Node> lost = nodes.subList(0, 3);
+        lost.forEach(Node::close);
+        Node behind = members.restart(nodes.get(4));
+        assertThatThrownBy(() -> force(behind, List.of(behind))).hasMessageContaining("is still running");
+        assertThatThrownBy(() -> force(behind, List.of(behind, newest))).hasMessageContaining("has the latest writes");
+
+        assertThat(force(behind, List.of(newest, behind)).getList("lostMembers", String.class))
+                .containsExactlyInAnyOrderElementsOf(
+                        lost.stream().map(Node::address).toList());
+        data(newest.client()).insertMany(documents(110, 120, 10));
+        awaitCopy(newest, members.restart(behind));
+        assertThat(data(newest.client()).countDocuments()).isEqualTo(120);
+
+        Node returned = members.restart(lost.getFirst());
+        Awaiting.await(() -> Files.exists(returned.directory().resolve("raft/superseded")));
+        newest.close();
+        assertThatThrownBy(() -> data(members.restart(returned).client()).countDocuments())
+                .isInstanceOf(MongoException.class);
+    }
+
+    @Test
+    void aWholeClusterMovesToNewAddresses() {
+        List<Node> config = members.replicaSet(Kind.CONFIG, root.resolve("config"), 2);
+        List<Node> shard = members.replicaSet(Kind.SHARD, root.resolve("shard"), 3);
+        throughRouter(config, shard, client -> data(client).insertMany(documents(0, 100, 10)));
+        config.forEach(Node::close);
+        shard.forEach(Node::close);
+        throughRouter(move(config), move(shard), client -> {
+            new Admin(client).run("{shardCollection: 'd.c', key: {_id: 1}}");
+            assertThat(data(client).countDocuments()).isEqualTo(100);
+        });
+    }
+
+    private List<Node> move(List<Node> stopped) {
+        List<Node> moved = stopped.stream()
+                .map(node -> members.start(node.process().settings().kind(), node.directory()))
+                .toList();
+        assertThat(force(moved.getLast(), moved)).doesNotContainKey("lostMembers");
+        return moved;
+    }
+
+    private static void throughRouter(List<Node> config, List<Node> shard, Consumer<MongoClient> work) {
+        try (RouterProcess router = RouterProcess.start(
+                        InProcess.settings(0, Optional.empty()),
+                        "config/" + config.getFirst().address());
+                MongoClient client = MongoClients.create("mongodb://" + router.address())) {
+            new Admin(client).run("{addShard: 'rs/" + shard.getFirst().address() + "'}");
+            work.accept(client);
+        }
+    }
+
+    @Test
+    void onlyAnExplicitElectionTimeoutIsFixed() {
+        Node node = start(1).getFirst();
+        List<Long> inEffect = new ArrayList<>();
+        for (Integer given : Arrays.asList(10_000, 20_000, 10_000, 10_000, null)) {
+            Document config = node.admin().run("{replSetGetConfig: 1}").get("config", Document.class);
+            config.get("settings", Document.class).compute("electionTimeoutMillis", (_, _) -> given);
+            node.admin().run(new Document("replSetReconfig", config).append("force", true));
+            inEffect.add(node.admin().run("{replSetGetStatus: 1}").getLong("electionTimeoutMillis"));
+        }
+        assertThat(inEffect).containsExactly(600L, 20_000L, 10_000L, 10_000L, 600L);
+    }
+}
