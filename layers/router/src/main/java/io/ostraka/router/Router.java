@@ -137,6 +137,7 @@ public final class Router implements AutoCloseable {
                     "replSetInitiate",
                     "replSetReconfig",
                     "replSetStepDown",
+                    "replSetStepUp",
                     "replSetFreeze",
                     "replSetSyncFrom")
             .collect(

@@ -60,7 +60,6 @@ public final class ShardServer implements AutoCloseable {
      *
      * @param guard the guard the member was opened with; opened here, also again
      * @param client speaks to config servers and other shards; owned by the caller
-     * @param orphanDelayMillis how long documents stay that a move left behind
      * @param counters of the process, whoever leads
      * @param refreshes the same
      */
@@ -69,7 +68,7 @@ public final class ShardServer implements AutoCloseable {
             ShardGuard guard,
             ClusterClient client,
             Clock clock,
-            long orphanDelayMillis,
+
             ShardCounters counters,
             RefreshCounters refreshes) {}
 
@@ -105,7 +104,7 @@ public final class ShardServer implements AutoCloseable {
                 config,
                 this::identity,
                 parts.clock(),
-                parts.orphanDelayMillis(),
+                member.parameters()::orphanDelayMillis,
                 parts.refreshes());
         ClientLoad load = new ClientLoad(parts.clock());
         deleter = new RangeDeleter(
@@ -116,6 +115,7 @@ public final class ShardServer implements AutoCloseable {
                 RangeDeleter.Limits.DEFAULT,
                 parts.counters(),
                 load);
+        //DELAY
         MoverParts moving = new MoverParts(
                 member.parts(),
                 member.transactions(),

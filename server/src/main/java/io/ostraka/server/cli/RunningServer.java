@@ -1,5 +1,6 @@
 package io.ostraka.server.cli;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.time.Clock;
 import io.ostraka.server.process.StartRefused;
 import io.ostraka.storage.directory.DataFolder;
@@ -7,6 +8,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -26,6 +28,19 @@ final class RunningServer {
     static void register(Path dbpath) throws IOException {
         ProcessHandle self = ProcessHandle.current();
         Files.writeString(dbpath.resolve(FILE), self.pid() + " " + startTime(self));
+    }
+
+    /** Creates an empty BSON file, by which the entry points of MongoDB images know not to run their init scripts again. */
+    static void markInitialized(Path dbpath) throws IOException {
+        Files.write(dbpath.resolve("storage.bson"), RawDocument.EMPTY.toByteArray());
+    }
+
+    /** Replaces the process name {@code java} on Linux, for tools that find servers by name. */
+    static void rename(String program) {
+        try {
+            Files.writeString(Path.of("/proc/self/comm"), program, StandardOpenOption.WRITE);
+        } catch (IOException notLinux) { // The name stays.
+        }
     }
 
     /** Requests a clean shutdown and waits for it. */

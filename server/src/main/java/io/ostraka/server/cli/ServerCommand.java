@@ -6,6 +6,7 @@ import io.ostraka.console.HttpEndpoint;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.node.set.StandaloneMode;
 import io.ostraka.server.log.ServerLog;
 import io.ostraka.server.options.HttpOptions;
 import io.ostraka.server.options.SecurityOptions;
@@ -38,8 +39,6 @@ import org.slf4j.LoggerFactory;
 final class ServerCommand {
     private static final Logger LOG = LoggerFactory.getLogger("CONTROL");
     private static final long STOP_SECONDS = 10;
-    /** The set of a member that was given none. */
-    private static final String OWN_SET = "ostraka";
 
     private final Console console;
     private final String program;
@@ -108,6 +107,7 @@ final class ServerCommand {
             ProcessSettings process = process(settings, log, arguments);
             StartupWarnings.key(process.key());
             StartupWarnings.bound(settings.bindIps(), process.security().authorization());
+            RunningServer.rename(program);
             console.catchSignals(STOP_SECONDS);
             console.abortOnFatalErrors();
             console.onUserSignal(log::rotate);
@@ -120,6 +120,9 @@ final class ServerCommand {
                 settings.pidfilepath().ifPresent(ServerCommand::writePid);
                 if (settings.role() != ServerSettings.Role.ROUTER) {
                     RunningServer.register(settings.dbpath());
+                    if (process.parameters().strictStandalone()) {
+                        RunningServer.markInitialized(settings.dbpath());
+                    }
                 }
                 Fork.tellReady(console);
                 console.awaitStop();
@@ -212,7 +215,7 @@ final class ServerCommand {
                 new MemberProcess.Settings(
                         WithResources.kind(settings.role()),
                         settings.dbpath(),
-                        settings.replSet().orElse(OWN_SET),
+                        settings.replSet().orElse(StandaloneMode.DEFAULT_SET),
                         settings.replSet().isPresent(),
                         resources,
                         settings.oplog(),

@@ -30,6 +30,9 @@ final class ClusterFence {
             MemberRequests.JoinSetRequest.NAME,
             MemberRequests.PromiseRequest.NAME,
             MemberRequests.NoopRequest.NAME,
+            MemberRequests.HandOverRequest.NAME,
+            MemberRequests.ForceRequest.NAME,
+            "replSetReconfig",
             MemberRequests.MemberStatusRequest.NAME);
 
     private final MemberProcess.Kind kind;

@@ -116,6 +116,7 @@ public final class MemberProcess implements AutoCloseable {
     private final Settings settings;
     private final Member member;
     private final ClusterRole cluster;
+    private final boolean strictStandalone;
     private volatile Throwable failure;
     private boolean closed;
 
@@ -132,10 +133,17 @@ public final class MemberProcess implements AutoCloseable {
                             Version.PROGRAM, process.ids().uuid(), process.ids().uuid()),
                     error -> canResync(error, process.clock()));
             member = opened;
+            member.parameters().setOrphanDelayMillis(settings.orphanDelayMillis);
             client.complete(foundation.client(member.clock()));
             foundation.slow().profileTo(member.profiles());
             cluster = clusterRole(process, guard);
-            member.set().beforeRecovery(cluster::checkRejoin);
+            if (settings.kind == Kind.CONFIG) {
+                member.set().serveConfig(cluster::checkRejoin);
+            }
+            strictStandalone = process.parameters().strictStandalone();
+            if (strictStandalone && settings.kind == Kind.ALONE) {
+                member.set().standalone().makeStrict();
+            }
             foundation.operations().showBackground(cluster::running);
             member.set().group().watch(foundation::roleChanged);
             foundation.whenSessionEnds(member.transactions()::sessionEnded);
@@ -224,7 +232,6 @@ public final class MemberProcess implements AutoCloseable {
                         guard,
                         others,
                         process.clock(),
-                        settings.orphanDelayMillis,
                         new ShardCounters(),
                         new RefreshCounters(process.clock())));
     }
@@ -245,6 +252,12 @@ public final class MemberProcess implements AutoCloseable {
         LongAdder elections = new LongAdder();
         member.leaderTasks().add(_ -> {
             elections.increment();
+            // Tools wait for this line of MongoDB's log.
+            if (settings.waits) {
+                LOG.atInfo()
+                        .addKeyValue("id", 21331)
+                        .log("Transition to primary complete; database writes are now permitted");
+            }
             return () -> {};
         });
         sections.put("electionMetrics", () -> new BsonDocument("numElectionsWon", new BsonInt64(elections.sum())));
@@ -274,6 +287,7 @@ public final class MemberProcess implements AutoCloseable {
         all.addAll(List.of(
                 diskReserve(),
                 keySampling(),
+                Parameters.Parameter.atStartup("strictStandalone", strictStandalone),
                 Parameters.Parameter.number(
                         "scrubMegabytesPerSecond",
                         Scrubber.DEFAULT_MEGABYTES_PER_SECOND,
@@ -316,7 +330,12 @@ public final class MemberProcess implements AutoCloseable {
 
             @Override
             public BsonDocument helloFields() {
-                BsonDocument fields = role.helloFields();
+                return helloFields("");
+            }
+
+            @Override
+            public BsonDocument helloFields(String serverName) {
+                BsonDocument fields = role.helloFields(serverName);
                 if (settings.kind == Kind.CONFIG) {
                     fields.append("configsvr", new BsonInt32(2));
                 }

@@ -78,6 +78,11 @@ public record StartParameters(Duration sessionTimeout, boolean testCommands, Map
                 .reduce(false, (_, last) -> last);
     }
 
+    /** Whether a server without a replica set configuration hides its implicit one. */
+    public boolean strictStandalone() {
+        return flag("strictStandalone", others.getOrDefault("strictStandalone", "0"));
+    }
+
     private static boolean flag(String name, String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "1", "true" -> true;

@@ -104,7 +104,10 @@ final class HelloCommand extends DeclaredCommand<HelloCommand.Request> {
         topology.told(version, writable);
         reply.append(legacy ? "ismaster" : "isWritablePrimary", BsonBoolean.valueOf(writable));
         reply.append("topologyVersion", version);
-        reply.putAll(role.helloFields());
+        reply.putAll(role.helloFields(
+                operation.client().ofCluster()
+                        ? ""
+                        : operation.client().connection().serverName()));
         reply.append("maxBsonObjectSize", new BsonInt32(RequestLimits.DOCUMENT_BYTES))
                 .append("maxMessageSizeBytes", new BsonInt32(RequestLimits.MESSAGE_BYTES))
                 .append("maxWriteBatchSize", new BsonInt32(RequestLimits.WRITE_BATCH))

@@ -38,6 +38,26 @@ public final class Parameters {
             });
         }
 
+        /** Creates a flag that accepts only the value that the process was started with. */
+        public static Parameter atStartup(String name, boolean value) {
+            return flag(name, value, wanted -> {
+                if (wanted != value) {
+                    throw ILLEGAL_OPERATION.because("not allowed to change [%s] at runtime", name);
+                }
+            });
+        }
+
+        /** Creates a number that is accepted for MongoDB's tools, with a warning. */
+        public static Parameter withoutEffect(String name, long initial, long min, long max, String reason) {
+            return number(
+                    name,
+                    initial,
+                    min,
+                    max,
+                    _ -> LogEvent.log(
+                            LOG.atWarn(), 20_001_006, "Parameter {name} has no effect: {reason}", name, reason));
+        }
+
         /** Creates an integer parameter with bounds. */
         public static Parameter number(String name, long initial, long min, long max, LongConsumer obey) {
             var holder = new Object() {

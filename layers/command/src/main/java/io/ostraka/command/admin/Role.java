@@ -9,4 +9,9 @@ public interface Role {
 
     /** The role-specific fields of {@code hello}, such as {@code msg} or {@code setName}. */
     BsonDocument helloFields();
+
+    /** Returns them for a client that connected to a TLS server name, which selects a replica set horizon. */
+    default BsonDocument helloFields(String serverName) {
+        return helloFields();
+    }
 }

@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.SEARCH_NOT_ENABLED;
 
 import io.ostraka.core.check.Check;
+import io.ostraka.core.error.CommandException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -12,6 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
 
 /** The immutable registry of a process's commands. */
 public final class CommandTable {
@@ -85,7 +88,12 @@ public final class CommandTable {
         }
         if (command == null) {
             String advice = elsewhere.getOrDefault(spelling, NEVER.get(spelling));
-            throw COMMAND_NOT_FOUND.because("no such command: '%s'%s", spelling, advice == null ? "" : ". " + advice);
+            CommandException error =
+                    COMMAND_NOT_FOUND.because("no such command: '%s'%s", spelling, advice == null ? "" : ". " + advice);
+            // Tools recognize a router by this field.
+            throw elsewhere.containsKey(spelling)
+                    ? error.with(new BsonDocument("info", new BsonString("mongos")))
+                    : error;
         }
         return command;
     }

@@ -36,6 +36,8 @@ public final class ReplicationSpecs {
             CommandSpec.of("replSetResizeOplog", admin("replSetResizeOplog", STATELESS));
     public static final CommandSpec<Fields> REPL_SET_STEP_DOWN =
             CommandSpec.of("replSetStepDown", admin("replSetStateChange", CONTROL));
+    public static final CommandSpec<Fields> REPL_SET_STEP_UP =
+            CommandSpec.of("replSetStepUp", admin("replSetStateChange", CONTROL));
     public static final CommandSpec<Fields> REPL_SET_SYNC_FROM =
             CommandSpec.of("replSetSyncFrom", admin("replSetStateChange", STATELESS));
 

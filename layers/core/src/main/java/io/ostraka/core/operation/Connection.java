@@ -21,6 +21,7 @@ public final class Connection {
     private final Map<Class<?>, Object> attachments = new ConcurrentHashMap<>(2);
     private volatile Optional<String> certificateSubject = Optional.empty();
     private volatile boolean authenticated;
+    private volatile String serverName = "";
     /** A race only repeats a binding. */
     private @Nullable Binding lastSession;
 
@@ -51,6 +52,15 @@ public final class Connection {
 
     public void setCertificateSubject(String subject) {
         certificateSubject = Optional.of(subject);
+    }
+
+    /** Returns the host name that the client sent in its TLS handshake, or "". */
+    public String serverName() {
+        return serverName;
+    }
+
+    public void setServerName(String name) {
+        serverName = name;
     }
 
     public boolean isAuthenticated() {

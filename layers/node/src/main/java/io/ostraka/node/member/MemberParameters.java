@@ -18,6 +18,22 @@ public final class MemberParameters {
     private volatile boolean diskUse = true;
     private volatile long historySeconds = HistoryLimits.DEFAULT_WINDOW_SECONDS;
 
+    private volatile long orphanDelayMillis;
+    private volatile long rangeDeleterDelayMillis;
+
+    /** How long orphaned documents stay after a migration. */
+    public long orphanDelayMillis() {
+        return orphanDelayMillis;
+    }
+
+    public void setOrphanDelayMillis(long millis) {
+        orphanDelayMillis = millis;
+    }
+
+    public long rangeDeleterDelayMillis() {
+        return rangeDeleterDelayMillis;
+    }
+
     long historySeconds() {
         return historySeconds;
     }
@@ -48,6 +64,25 @@ public final class MemberParameters {
                         0,
                         Integer.MAX_VALUE,
                         seconds -> historySeconds = seconds),
+                Parameter.number(
+                        "orphanCleanupDelaySecs",
+                        orphanDelayMillis / 1_000,
+                        0,
+                        Integer.MAX_VALUE,
+                        seconds -> orphanDelayMillis = seconds * 1_000),
+                Parameter.number(
+                        "rangeDeleterBatchDelayMS",
+                        0,
+                        0,
+                        Integer.MAX_VALUE,
+                        millis -> rangeDeleterDelayMillis = millis),
+                Parameter.withoutEffect("syncdelay", 60, 0, 3_600, "every write is synced before it is acknowledged"),
+                Parameter.withoutEffect(
+                        "maxIndexBuildMemoryUsageMegabytes",
+                        200,
+                        50,
+                        Integer.MAX_VALUE,
+                        "an index build sorts in less than 50 MB"),
                 Parameter.flag("ttlMonitorEnabled", true, expiry::turn),
                 Parameter.number(
                         "ttlMonitorSleepSecs",

@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.NOT_SECONDARY;
 import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
@@ -92,6 +93,42 @@ public final class HandOver {
         } catch (CommandException alone) {
             LogEvent.log(LOG.atInfo(), 20_000_005, "Shutting down without a new primary: {reason}", alone.getMessage());
         }
+    }
+
+    /** Makes this member the primary, or throws CommandFailed. */
+    public void stepUp(Operation operation) {
+        if (set.group().leadership().isPresent()) {
+            return;
+        }
+        RaftGroup raft = set.raft().orElseThrow(ReplicaSet::notInitialized);
+        if (raft.isFrozen() || set.self().filter(SetConfig.Member::isElectable).isEmpty()) {
+            throw electionFailed("this member is frozen or has priority 0");
+        }
+        String primary = set.primary().orElseThrow(() -> electionFailed("there is no primary to take over from"));
+        var _ = set.calls()
+                .ask(primary, new MemberRequests.HandOverRequest(set.parts().self()).toBson(), operation);
+        Deadline deadline = Deadline.in(set.parts().clock(), ReplicaSet.ASKS_MILLIS);
+        while (set.group().leadership().isEmpty()) {
+            if (deadline.hasPassed()) {
+                throw electionFailed("another member has won");
+            }
+            operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
+        }
+    }
+
+    /** Hands over to a member that has requested it. */
+    public void to(UUID successor, Operation operation) {
+        try {
+            set.changes()
+                    .membership
+                    .transfer(set.raft().orElseThrow(ReplicaSet::notInitialized), Optional.of(successor), operation);
+        } catch (CompletionException failed) {
+            throw electionFailed(failed.getCause().getMessage());
+        }
+    }
+
+    private static CommandException electionFailed(String reason) {
+        return ErrorCode.COMMAND_FAILED.because("Election failed: %s", reason);
     }
 
     private boolean othersCanLead() {

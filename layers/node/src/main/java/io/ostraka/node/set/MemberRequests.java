@@ -142,4 +142,17 @@ public final class MemberRequests {
                     .append("superseded", BsonBoolean.valueOf(superseded));
         }
     }
+
+    /** Makes the primary hand over to a member. */
+    public record HandOverRequest(UUID successor) {
+        public static final String NAME = "_ostrakaHandOver";
+
+        public static HandOverRequest parse(Fields fields) {
+            return new HandOverRequest(UUID.fromString(fields.ownString()));
+        }
+
+        public BsonDocument toBson() {
+            return new BsonDocument(NAME, new BsonString(successor.toString()));
+        }
+    }
 }

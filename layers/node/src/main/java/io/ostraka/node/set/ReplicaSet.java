@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.NOT_YET_INITIALIZED;
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.operation.Client;
@@ -29,6 +30,7 @@ import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.directory.DiskReserve;
 import io.ostraka.storage.directory.FolderRefused;
+import io.ostraka.wire.client.ClusterClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -86,9 +88,10 @@ public final class ReplicaSet {
     private final SetChanges changes;
     private final SetIdentity identity;
     private final boolean hadData;
+    private final StandaloneMode standalone;
     private final SupersededGroups superseded;
     private final DamagedMember damaged;
-    private volatile Consumer<Operation> recoveryCheck = _ -> {};
+    private volatile Optional<Consumer<Operation>> recoveryCheck = Optional.empty();
     private final FormatVersion format = new FormatVersion(this);
     private final HandOver handOver = new HandOver(this);
     private final AtomicInteger maintained = new AtomicInteger();
@@ -96,7 +99,8 @@ public final class ReplicaSet {
     private volatile long electedAt;
     private volatile AtomicWrite write;
 
-    private ReplicaSet(Parts parts, MemberCalls calls, ReplicaGroup first) {
+    private ReplicaSet(Parts parts, MemberCalls calls, ReplicaGroup first, boolean maintenance) {
+        standalone = new StandaloneMode(this, maintenance);
         this.parts = parts;
         this.calls = calls;
         group = new SwitchingGroup(first);
@@ -118,17 +122,19 @@ public final class ReplicaSet {
      */
     public static ReplicaSet open(Parts parts) {
         Optional<String> name = known(parts.views()).map(known -> known.config().name());
-        if (name.isPresent() && !name.get().equals(parts.name())) {
+        boolean maintenance = name.isPresent() && !name.get().equals(parts.name());
+        if (maintenance && (parts.opening().waits() || !parts.name().equals(StandaloneMode.DEFAULT_SET))) {
             throw new FolderRefused("The directory " + parts.folder() + " belongs to replica set " + name.get()
                     + ". Start it with --replSet " + name.get() + ".");
         }
         MajorityLossRecovery.runIfRequested(parts.folder(), parts.machine(), parts.engine());
-        MemberCalls calls = new MemberCalls(parts.opening().client(), parts.clock());
+        MemberCalls calls = new MemberCalls(
+                maintenance ? ReplicaSet::disconnected : parts.opening().client(), parts.clock());
         Optional<UUID> incarnation = RaftFolder.group(parts.folder());
         boolean empty = parts.machine().applied().index() == 0;
 
         ReplicaGroup first;
-        if (SupersededGroups.isMarked(parts.folder())) {
+        if (SupersededGroups.isMarked(parts.folder()) && !maintenance) {
             first = new NoGroup();
         } else if (incarnation.isPresent()) {
             first = RaftGroup.reopen(settings(parts, calls), incarnation.get());
@@ -139,7 +145,15 @@ public final class ReplicaSet {
                     .ifPresent(known -> MajorityLossRecovery.checkMayStartAlone(parts.folder(), known, parts.self()));
             first = openAlone(parts);
         }
-        return new ReplicaSet(parts, calls, first);
+        return new ReplicaSet(parts, calls, first, maintenance);
+    }
+
+    private static ClusterClient disconnected() {
+        throw ErrorCode.HOST_UNREACHABLE.because("This member was started without --replSet");
+    }
+
+    public StandaloneMode standalone() {
+        return standalone;
     }
 
     /** Makes an empty member the only one of its replica set. It needs no Raft log until another member is added. */
@@ -362,6 +376,7 @@ public final class ReplicaSet {
 
     /** Answers a call of another member of the same group. */
     public BsonDocument answer(byte[] request) {
+        standalone.checkReplicated();
         RaftGroup raft = raft().orElse(null);
         if (raft == null) {
             changes.countedByASet();
@@ -401,19 +416,23 @@ public final class ReplicaSet {
         group.tell();
     }
 
-    /** Sets a check that can reject the recovery from a lost majority. */
-    public void beforeRecovery(Consumer<Operation> check) {
-        recoveryCheck = check;
+    /** Makes this a config server. The check can reject its recovery from a lost majority. */
+    public void serveConfig(Consumer<Operation> check) {
+        recoveryCheck = Optional.of(check);
+    }
+
+    public boolean isOfConfigServers() {
+        return recoveryCheck.isPresent();
     }
 
     void checkRecovery(Operation operation) {
-        recoveryCheck.accept(operation);
+        recoveryCheck.ifPresent(check -> check.accept(operation));
     }
 
     /** Follows the stored configuration. Called about once a second, unless files are locked. */
     public void runMaintenance() {
         calls.lookUp();
-        known().ifPresent(known -> damaged.remember(known, state()));
+        known().filter(_ -> !standalone.isMaintenance()).ifPresent(known -> damaged.remember(known, state()));
     }
 
     /**
@@ -422,6 +441,7 @@ public final class ReplicaSet {
      * @param expected who it is thought to be, by somebody who counts on it
      */
     public BsonDocument about(Optional<UUID> expected) {
+        standalone.checkReplicated();
         if (expected.isPresent() && !expected.get().equals(parts.self())) {
             changes.countedByASet();
         }
@@ -571,7 +591,11 @@ public final class ReplicaSet {
 
     /** Why this member takes no writes now, and who does. */
     public CommandException notPrimary() {
-        if (state() == MemberState.STARTUP) {
+        if (standalone.isMaintenance()) {
+            return ErrorCode.ILLEGAL_OPERATION.because(
+                    "This member is read-only without --replSet, because it would diverge from the others. To write to a copy, see docs/operations/recovery.md.");
+        }
+        if (standalone.awaitsInitiate() || state() == MemberState.STARTUP) {
             return NOT_WRITABLE_PRIMARY.because("not primary: %s", HOW_TO_BEGIN);
         }
         return primary()

@@ -455,7 +455,8 @@ public final class SetChanges {
                         member.priority(),
                         member.votes(),
                         member.hidden(),
-                        member.tags()))
+                        member.tags(),
+                        member.horizons()))
                 .toList();
         if (!members.equals(config.members())) {
             SetConfig moved = config.withMembers(members).with(config.version() + 1, set.term());

@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_REPLICA_SET_CONFIG;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.replication.raft.RaftTimes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -52,14 +53,41 @@ public record SetConfig(String name, int version, long term, List<Member> member
      * @param host {@code host:port}
      * @param priority 0 for never primary; of those caught up, the highest leads
      */
-    public record Member(int id, String host, double priority, boolean votes, boolean hidden, BsonDocument tags) {
+    public record Member(
+            int id,
+            String host,
+            double priority,
+            boolean votes,
+            boolean hidden,
+            BsonDocument tags,
+            BsonDocument horizons) {
+        public Member(int id, String host, double priority, boolean votes, boolean hidden, BsonDocument tags) {
+            this(id, host, priority, votes, hidden, tags, new BsonDocument());
+        }
+
+        /** Returns the horizon in which this member has a TLS server name, or "" for the default one. */
+        public String horizonOf(String serverName) {
+            return horizons.keySet().stream()
+                    .filter(name -> !hasName(host, serverName) && hasName(hostIn(name), serverName))
+                    .findFirst()
+                    .orElse("");
+        }
+
+        private static boolean hasName(String address, String name) {
+            return address.regionMatches(true, 0, name + ":", 0, name.length() + 1);
+        }
+
+        public String hostIn(String horizon) {
+            return horizons.get(horizon) instanceof BsonString other ? other.getValue() : host;
+        }
+
         /** Whether it may become primary. */
         public boolean isElectable() {
             return priority > 0;
         }
 
         BsonDocument toBson() {
-            return new BsonDocument("_id", new BsonInt32(id))
+            BsonDocument shown = new BsonDocument("_id", new BsonInt32(id))
                     .append("host", new BsonString(host))
                     .append("arbiterOnly", BsonBoolean.FALSE)
                     .append("buildIndexes", BsonBoolean.TRUE)
@@ -70,6 +98,7 @@ public record SetConfig(String name, int version, long term, List<Member> member
                     .append("tags", tags)
                     .append("secondaryDelaySecs", new BsonInt64(0))
                     .append("votes", new BsonInt32(votes ? 1 : 0));
+            return horizons.isEmpty() ? shown : shown.append("horizons", horizons);
         }
     }
 
@@ -228,7 +257,20 @@ public record SetConfig(String name, int version, long term, List<Member> member
         if (!tags.values().stream().allMatch(BsonValue::isString)) {
             throw invalid("member " + host + ": tags must be strings");
         }
-        return new Member((int) id, host, priority, votes == 1, hidden, tags);
+        return new Member((int) id, host, priority, votes == 1, hidden, tags, horizons(document));
+    }
+
+    private static BsonDocument horizons(BsonDocument member) {
+        BsonDocument horizons = new BsonDocument();
+        if (member.get("horizons") instanceof BsonDocument given) {
+            for (String name : given.keySet()) {
+                if (name.isEmpty()) {
+                    throw invalid("a horizon needs a name");
+                }
+                horizons.put(name, new BsonString(host(string(given, name))));
+            }
+        }
+        return horizons;
     }
 
     private static void check(List<Member> members) {
@@ -336,6 +378,34 @@ public record SetConfig(String name, int version, long term, List<Member> member
 
     public SetConfig withMembers(List<Member> others) {
         return new SetConfig(name, version, term, others, settings);
+    }
+
+    /** Describes the parts that have no effect. */
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        BsonDocument defaults = new SetConfig(name, version, term, members, new BsonDocument())
+                .toBson()
+                .getDocument("settings");
+        for (String field : List.of(
+                "heartbeatIntervalMillis",
+                "heartbeatTimeoutSecs",
+                "catchUpTimeoutMillis",
+                "catchUpTakeoverDelayMillis")) {
+            if (settings.isNumber(field) && number(settings, field, 0) != number(defaults, field, 0)) {
+                warnings.add("settings." + field + " has no effect: only electionTimeoutMillis affects failover");
+            }
+        }
+        if (electionTimeoutMillis() > 0 && electionTimeoutMillis() < RaftTimes.DEFAULT.electionMin()) {
+            warnings.add("settings.electionTimeoutMillis is raised to " + RaftTimes.DEFAULT.electionMin());
+        }
+        if (members.stream()
+                        .map(member -> member.horizons().keySet())
+                        .distinct()
+                        .count()
+                > 1) {
+            warnings.add("The members have different horizons; clients get the host of a member that lacks theirs");
+        }
+        return warnings;
     }
 
     /** As {@code rs.conf()} shows it. */

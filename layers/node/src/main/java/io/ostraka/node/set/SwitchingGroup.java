@@ -28,7 +28,7 @@ public final class SwitchingGroup implements ReplicaGroup {
     }
 
     /** What this member is has changed, though not who leads. */
-    void tell() {
+    public void tell() {
         watchers.forEach(Runnable::run);
     }
 

@@ -118,6 +118,7 @@ final class PipelinedAppender implements LogAppender {
         long wait;
         do {
             boolean replied = isRunning() && sendHeartbeat(due);
+            getLeaderState().checkHealth(follower);
             FollowerChannel current = channel;
             // After a partition, a new connection recovers sooner than TCP's retransmissions.
             if (current != null

@@ -44,6 +44,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.LifeCycle;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -618,6 +620,12 @@ public final class RaftGroup implements ReplicaGroup {
     /** A duplicate, whose original is running too, does not stand for election. */
     public void setDuplicate(boolean is) {
         duplicate = is;
+    }
+
+    /** Returns the metrics of Ratis, and the election timeout. */
+    public BsonDocument metrics() {
+        return RaftMetrics.of(division().getMemberId().toString())
+                .append("electionTimeoutMillis", new BsonInt64(election.millis()));
     }
 
     public RaftFiles files() {

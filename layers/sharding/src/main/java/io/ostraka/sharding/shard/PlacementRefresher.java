@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.bson.BsonDateTime;
@@ -54,7 +55,7 @@ public final class PlacementRefresher {
     private final ConfigLink config;
     private final Supplier<Optional<ShardIdentity>> identity;
     private final Clock clock;
-    private final long orphanDelayMillis;
+    private final LongSupplier orphanDelayMillis;
     private final RefreshCounters counters;
     private volatile long clusterChunkBytes;
     private final Map<Namespace, KnownPlacement> known = new ConcurrentHashMap<>();
@@ -68,7 +69,7 @@ public final class PlacementRefresher {
             ConfigLink config,
             Supplier<Optional<ShardIdentity>> identity,
             Clock clock,
-            long orphanDelayMillis,
+            LongSupplier orphanDelayMillis,
             RefreshCounters counters) {
         this.views = views;
         this.atomicWrite = atomicWrite;
@@ -273,7 +274,9 @@ public final class PlacementRefresher {
                                 .append("uuid", row.get("uuid"))
                                 .append("min", row.get("min"))
                                 .append("max", row.get("max"))
-                                .append("notBefore", new BsonDateTime(clock.wallMillis() + orphanDelayMillis)));
+                                .append(
+                                        "notBefore",
+                                        new BsonDateTime(clock.wallMillis() + orphanDelayMillis.getAsLong())));
                 left = left.release(range);
             }
             return left;

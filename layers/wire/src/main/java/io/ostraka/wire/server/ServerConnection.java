@@ -120,6 +120,7 @@ final class ServerConnection {
     void serve() {
         try {
             link.negotiate().ifPresent(client.connection()::setCertificateSubject);
+            client.connection().setServerName(link.serverName());
             boolean open = true;
             while (open) {
                 open = serveNext();

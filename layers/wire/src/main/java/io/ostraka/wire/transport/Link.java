@@ -82,6 +82,11 @@ public interface Link extends Closeable {
     /** Since when a frame has begun to arrive and has not ended, as above; 0 when none has. */
     long receivingSinceNanos();
 
+    /** Returns the host name that the other end sent in its TLS handshake, or "". */
+    default String serverName() {
+        return "";
+    }
+
     /** Returns a number that rises while a large frame is in transit in either direction. */
     default long progress() {
         return 0;

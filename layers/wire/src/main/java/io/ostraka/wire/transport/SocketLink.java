@@ -19,6 +19,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
@@ -47,6 +50,7 @@ final class SocketLink implements Link {
     private final Clock clock;
     private final Optional<Tls> tls;
     private int frameLimit = Integer.MAX_VALUE;
+    private String serverName = "";
     private InputStream in;
     private OutputStream out;
     private final String remote;
@@ -94,6 +98,11 @@ final class SocketLink implements Link {
             if (isClientHello(header)) {
                 SSLSocket secured = tls.get().accept(socket, header);
                 useStreamsOf(secured);
+                for (SNIServerName name : ((ExtendedSSLSession) secured.getSession()).getRequestedServerNames()) {
+                    if (name instanceof SNIHostName host) {
+                        serverName = host.getAsciiName();
+                    }
+                }
                 return tls.get().verifiedSubject(secured);
             }
             if (tls.get().mode() == TlsMode.REQUIRE) {
@@ -285,6 +294,11 @@ final class SocketLink implements Link {
     @Override
     public long progress() {
         return progress.get();
+    }
+
+    @Override
+    public String serverName() {
+        return serverName;
     }
 
     @Override

@@ -267,4 +267,12 @@ class SecuredProcessesTest {
                     .insertOne(new Document());
         }
     }
+
+@Test
+void theTlsServerNameSelectsAHorizon() throws Exception {
+start("mongod", 0, " --replSet rs" + authority.flags("requireTLS", certificate));
+try (MongoClient inside = connect(host(0)); MongoClient outside = connect("localhost:" + first)) {
+new Admin(inside).run("{replSetInitiate: {_id: 'rs', members: [{_id: 0, host: '" + host(0) + "', horizons: {outside: 'localhost:30001'}}]}}");
+assertThat(new Admin(inside).run("{hello: 1}")).containsEntry("hosts", List.of(host(0)));
+assertThat(new Admin(outside).run("{hello: 1}")).containsEntry("hosts", List.of("localhost:30001")).containsEntry("primary", "localhost:30001").containsEntry("me", "localhost:30001"); } }
 }

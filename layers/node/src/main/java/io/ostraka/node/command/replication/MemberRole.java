@@ -30,28 +30,40 @@ public final class MemberRole implements Role {
 
     @Override
     public boolean isWritable() {
-        return set.group().leadership().isPresent();
+        return set.standalone().isMaintenance()
+                || (set.group().leadership().isPresent() && !set.standalone().awaitsInitiate());
     }
 
     @Override
     public BsonDocument helloFields() {
+        return helloFields("");
+    }
+
+    @Override
+    public BsonDocument helloFields(String serverName) {
+        if (set.standalone().isShown()) {
+            return new BsonDocument();
+        }
         Optional<SetConfig> config = set.config();
         Optional<SetConfig.Member> self = set.self();
-        if (config.isEmpty() || self.isEmpty()) {
+        if (config.isEmpty() || self.isEmpty() || set.standalone().awaitsInitiate()) {
             return new BsonDocument("secondary", BsonBoolean.FALSE)
                     .append("info", new BsonString("Does not have a valid replica set config"))
                     .append("isreplicaset", BsonBoolean.TRUE);
         }
         MemberState state = set.state();
+        String horizon = self.get().horizonOf(serverName);
         BsonDocument fields = new BsonDocument("setName", new BsonString(set.name()))
                 .append("setVersion", new BsonInt32(config.get().version()))
                 .append("secondary", BsonBoolean.valueOf(state == MemberState.SECONDARY))
-                .append("hosts", hosts(config.get(), SetConfig.Member::isElectable));
-        BsonArray passives = hosts(config.get(), other -> !other.isElectable());
+                .append("hosts", hosts(config.get(), horizon, SetConfig.Member::isElectable));
+        BsonArray passives = hosts(config.get(), horizon, other -> !other.isElectable());
         if (!passives.isEmpty()) {
             fields.append("passives", passives);
         }
-        set.primary().ifPresent(primary -> fields.append("primary", new BsonString(primary)));
+        set.primary()
+                .flatMap(config.get()::member)
+                .ifPresent(primary -> fields.append("primary", new BsonString(primary.hostIn(horizon))));
         if (!self.get().isElectable()) {
             fields.append("passive", BsonBoolean.TRUE);
         }
@@ -61,18 +73,18 @@ public final class MemberRole implements Role {
         if (!self.get().tags().isEmpty()) {
             fields.append("tags", self.get().tags());
         }
-        fields.append("me", new BsonString(self.get().host()));
+        fields.append("me", new BsonString(self.get().hostIn(horizon)));
         if (state == MemberState.PRIMARY) {
             fields.append("electionId", electionId());
         }
         return fields.append("lastWrite", lastWrite());
     }
 
-    private static BsonArray hosts(SetConfig config, Predicate<SetConfig.Member> which) {
+    private static BsonArray hosts(SetConfig config, String horizon, Predicate<SetConfig.Member> which) {
         return new BsonArray(config.members().stream()
                 .filter(other -> !other.hidden())
                 .filter(which)
-                .map(other -> new BsonString(other.host()))
+                .map(other -> new BsonString(other.hostIn(horizon)))
                 .toList());
     }
 

@@ -3,6 +3,7 @@ package io.ostraka.node.command.replication;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
+import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.directory.DataFolder;
@@ -37,6 +38,13 @@ public final class MemberSections {
         sections.put("storageEngine", MemberSections::engine);
         sections.put("catalogStats", () -> catalog(member.views().catalog()));
         sections.put("rocksdb", () -> rocksdb(member));
+        sections.put(
+                "raft",
+                () -> member.set()
+                        .raft()
+                        .filter(raft -> !raft.hasEnded())
+                        .map(RaftGroup::metrics)
+                        .orElseGet(BsonDocument::new));
         sections.put("scrub", member.scrubber()::status);
         return sections;
     }

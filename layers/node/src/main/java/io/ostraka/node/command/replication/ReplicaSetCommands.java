@@ -13,11 +13,13 @@ import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.command.request.cluster.ClusterTimeRequests.AdvanceTimeRequest;
 import io.ostraka.command.request.cluster.ClusterTimeRequests.RetainSnapshotRequest;
 import io.ostraka.command.spec.ReplicationSpecs;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.OplogBounds;
 import io.ostraka.node.set.MemberRequests.ForceRequest;
+import io.ostraka.node.set.MemberRequests.HandOverRequest;
 import io.ostraka.node.set.MemberRequests.JoinSetRequest;
 import io.ostraka.node.set.MemberRequests.MemberStatusRequest;
 import io.ostraka.node.set.MemberRequests.NoopRequest;
@@ -31,10 +33,14 @@ import io.ostraka.storage.directory.Stamp;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The {@code replSet} commands, and the internal commands between members.
@@ -55,6 +61,7 @@ import org.bson.BsonValue;
  * </pre>
  */
 public final class ReplicaSetCommands {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaSetCommands.class);
     private static final long CATCH_UP_SECONDS = 10;
 
     /** As in MongoDB: less than a gigabyte, to a petabyte. */
@@ -101,6 +108,21 @@ public final class ReplicaSetCommands {
                 ReplicationSpecs.REPL_SET_STEP_DOWN
                         .withParser(ReplicaSetCommands::stepDown)
                         .handle(this::stepDown),
+                ReplicationSpecs.REPL_SET_STEP_UP
+                        .withParser(fields -> {
+                            IgnoredOptions.accept(fields, "skipDryRun");
+                            return 1;
+                        })
+                        .handle((_, operation) -> {
+                            set.standalone().checkInitiated();
+                            set.handOver().stepUp(operation);
+                            return new BsonDocument();
+                        }),
+                CommandSpec.internal(HandOverRequest.NAME, CommandRequirements.Kind.CONTROL, HandOverRequest::parse)
+                        .handle((request, operation) -> {
+                            set.handOver().to(request.successor(), operation);
+                            return new BsonDocument();
+                        }),
                 ReplicationSpecs.REPL_SET_SYNC_FROM
                         .withParser(Fields::ownString)
                         .handle((from, _) -> syncFrom(from)),
@@ -151,8 +173,19 @@ public final class ReplicaSetCommands {
     }
 
     private BsonDocument initiate(Optional<SetConfig> config, Operation operation) {
+        set.standalone().checkReplicated();
         set.changes().initiate(config, operation);
-        return new BsonDocument();
+        set.group().tell();
+        return warn(config.map(SetConfig::warnings).orElse(List.of()), new BsonDocument());
+    }
+
+    private static BsonDocument warn(List<String> warnings, BsonDocument reply) {
+        warnings.forEach(warning -> LogEvent.log(LOG.atWarn(), 20_001_005, "{warning}", warning));
+        return warnings.isEmpty()
+                ? reply
+                : reply.append(
+                        "warnings",
+                        new BsonArray(warnings.stream().map(BsonString::new).toList()));
     }
 
     private static int statusFields(Fields fields) {
@@ -166,8 +199,11 @@ public final class ReplicaSetCommands {
     }
 
     private BsonDocument config() {
+        set.standalone().checkInitiated();
         SetConfig config = set.config().orElseThrow(ReplicaSet::notInitialized);
-        return new BsonDocument("config", config.toBson());
+        return new BsonDocument(
+                "config",
+                set.isOfConfigServers() ? config.toBson().append("configsvr", BsonBoolean.TRUE) : config.toBson());
     }
 
     /** Accepts only the primary as a sync source. */
@@ -194,7 +230,9 @@ public final class ReplicaSetCommands {
     }
 
     private BsonDocument reconfig(Reconfig request, Operation operation) {
-        return set.changes().reconfigure(request.config(), request.force(), operation);
+        set.standalone().checkInitiated();
+        return warn(
+                request.config().warnings(), set.changes().reconfigure(request.config(), request.force(), operation));
     }
 
     private static StepDown stepDown(Fields fields) {

@@ -38,6 +38,7 @@ public final class ReplicaSetStatus {
 
     /** @throws io.ostraka.core.error.CommandException 94 NotYetInitialized */
     BsonDocument of(Operation operation) {
+        set.standalone().checkInitiated();
         SetConfig config = set.config().orElseThrow(ReplicaSet::notInitialized);
         if (set.state() == MemberState.REMOVED) {
             throw INVALID_REPLICA_SET_CONFIG.because(

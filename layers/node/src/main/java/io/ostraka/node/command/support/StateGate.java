@@ -22,7 +22,7 @@ public record StateGate<R>(Command<R> inner, ReplicaSet set) implements CommandD
 
     @Override
     public RawDocument run(R request, Operation operation) {
-        if (set().group().leadership().isEmpty()) {
+        if (set().group().leadership().isEmpty() || set().standalone().awaitsInitiate()) {
             checkSecondary(operation);
         }
         return inner.run(request, operation);
@@ -32,11 +32,12 @@ public record StateGate<R>(Command<R> inner, ReplicaSet set) implements CommandD
         if (needs().kind() == CommandRequirements.Kind.WRITE) {
             throw set().notPrimary();
         }
-        if (needs().kind() != CommandRequirements.Kind.READ) {
+        if (needs().kind() != CommandRequirements.Kind.READ
+                || set().standalone().isMaintenance()) {
             return;
         }
         MemberState state = set().state(); // each time read from what is stored
-        if (state == MemberState.STARTUP) {
+        if (state == MemberState.STARTUP || set().standalone().awaitsInitiate()) {
             throw NOT_PRIMARY_OR_SECONDARY.because("not primary or secondary: %s", ReplicaSet.HOW_TO_BEGIN);
         }
         if (state != MemberState.SECONDARY) {
