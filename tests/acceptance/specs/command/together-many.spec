@@ -8,7 +8,7 @@ given things
 when { update: "things", updates: [{ q: { g: 1 }, u: { $set: { g: 2 }, $inc: { n: 1 } }, multi: true }, { q: { g: 1 }, u: { $inc: { n: 100 } }, multi: true }, { q: { g: 2 }, u: { $max: { n: 1 } }, multi: true }, { q: { g: 2 }, u: { $inc: { n: 10 } }, multi: true }] }
 then { n: 8, nModified: 6 }
 when { update: "things", ordered: false, updates: [{ q: { g: 2 }, u: { $inc: { n: 1 } }, multi: true }, { q: { g: 3 }, u: { $inc: { n: 1 } }, multi: true }, { q: { g: 2 }, u: { $inc: { n: 1 } }, multi: true }] }
-then { n: 6, nModified: 6 }
+then { n: 6, nModified: 6, writeErrors: [{ index: 1, code: 14, errmsg: "Cannot apply $inc to a value of non-numeric type. {_id: 4} has the field 'n' of non-numeric type string" }] }
 when { delete: "things", deletes: [{ q: { _id: { $lt: 3 } }, limit: 0 }, { q: { _id: { $ne: 3 } }, limit: 0 }] }
 then { n: 3 }
 when { find: "things" }

@@ -115,7 +115,7 @@ public final class ShardServer implements AutoCloseable {
                 RangeDeleter.Limits.DEFAULT,
                 parts.counters(),
                 load);
-        //DELAY
+        deleter.delayBatchesBy(member.parameters()::rangeDeleterDelayMillis);
         MoverParts moving = new MoverParts(
                 member.parts(),
                 member.transactions(),

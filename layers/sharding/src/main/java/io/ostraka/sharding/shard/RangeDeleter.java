@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bson.BsonDateTime;
@@ -47,6 +48,7 @@ public final class RangeDeleter implements AutoCloseable {
     /** Without clients, larger batches share a disk sync. */
     private static final int IDLE_BATCH_FACTOR = 25;
 
+    private static final long DELAY_STEP_MILLIS = 5;
     private static final long CALL_MILLIS = 60_000;
 
     private final Views views;
@@ -57,6 +59,7 @@ public final class RangeDeleter implements AutoCloseable {
     private final ShardCounters counters;
     private final ClientLoad load;
     private final Loop loop;
+    private volatile LongSupplier batchDelayMillis = () -> 0;
     /** Held while one range is being cleaned. */
     private final ReentrantLock cleaning = new ReentrantLock();
 
@@ -76,6 +79,11 @@ public final class RangeDeleter implements AutoCloseable {
         this.clock = clock;
         loop = new Loop(clock);
         this.limits = limits;
+    }
+
+    /** Sets the least pause between batches, unless an operation waits for the deletion. */
+    public void delayBatchesBy(LongSupplier millis) {
+        batchDelayMillis = millis;
     }
 
     public void start() {
@@ -183,6 +191,15 @@ public final class RangeDeleter implements AutoCloseable {
                 }
                 if (rest) {
                     load.rest(began);
+                }
+                for (long waited = 0;
+                        restful
+                                && more
+                                && waited < batchDelayMillis.getAsLong()
+                                && !cleaning.hasQueuedThreads()
+                                && !loop.isClosed();
+                        waited += DELAY_STEP_MILLIS) {
+                    clock.pause(DELAY_STEP_MILLIS * 1_000_000);
                 }
             }
             if (inFlight.getAsBoolean() && !loop.isClosed() && !skipped) {

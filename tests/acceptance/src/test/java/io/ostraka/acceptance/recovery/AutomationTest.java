@@ -1,32 +1,22 @@
 package io.ostraka.acceptance.recovery;
 
-import org.bson.Document;
-import org.junit.jupiter.api.Timeout;
-import static io.ostraka.acceptance.recovery.LocalMembers.copy;
-import static io.ostraka.acceptance.recovery.LocalMembers.documents;
 import static io.ostraka.acceptance.recovery.ReplicaSets.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.mongodb.WriteConcern;
-import com.mongodb.client.MongoClient;
-import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.recovery.LocalMembers.Node;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
-import io.ostraka.acceptance.support.InProcess;
-import io.ostraka.core.file.Directories;
-import io.ostraka.server.process.MemberProcess.Kind;
-import io.ostraka.server.process.RouterProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
-import org.bson.BsonDocument;
-import org.junit.jupiter.api.AfterEach;
+import org.bson.Document;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
 /** What container entry points and provisioning tools expect of a member. */
 @Timeout(180)
 class AutomationTest {
@@ -40,14 +30,19 @@ class AutomationTest {
             data(server.client()).insertOne(new Document());
             assertThat(admin.run("{hello: 1}")).doesNotContainKeys("setName", "hosts");
             assertThatThrownBy(() -> admin.run("{replSetGetStatus: 1}")).hasMessageContaining("NoReplicationEnabled");
-            for (String name : List.of("syncdelay", "maxIndexBuildMemoryUsageMegabytes", "rangeDeleterBatchDelayMS", "orphanCleanupDelaySecs")) {
+            for (String name : List.of(
+                    "syncdelay",
+                    "maxIndexBuildMemoryUsageMegabytes",
+                    "rangeDeleterBatchDelayMS",
+                    "orphanCleanupDelaySecs")) {
                 admin.run("{setParameter: 1, " + name + ": 77}");
                 assertThat(admin.run("{getParameter: 1, " + name + ": 1}")).containsEntry(name, 77L);
             }
             Awaiting.await(() -> Files.exists(root.resolve("storage.bson")));
         }
         try (Mongod server = new Mongod(root, "--setParameter", "strictStandalone=true", "--replSet", "rs").start()) {
-            assertThatThrownBy(() -> new Admin(server.client()).run("{replSetGetStatus: 1}")).hasMessageContaining("NotYetInitialized");
+            assertThatThrownBy(() -> new Admin(server.client()).run("{replSetGetStatus: 1}"))
+                    .hasMessageContaining("NotYetInitialized");
             ReplicaSets.initiate(server.client(), server.address());
             assertThat(data(server.client()).countDocuments()).isOne();
         }
@@ -58,17 +53,26 @@ class AutomationTest {
         try (LocalMembers members = new LocalMembers()) {
             Node first = members.start(root.resolve("a"));
             Node second = members.start(root.resolve("b"));
-            Document reply = first.admin().run("{replSetInitiate: {_id: 'rs', settings: {heartbeatTimeoutSecs: 3}, members: [{_id: 0, host: '" + first.address() + "'}, {_id: 1, host: '" + second.address() + "'}]}}");
-            assertThat(reply.getList("warnings", String.class)).singleElement().asString().contains("heartbeatTimeoutSecs");
+            Document reply = first.admin()
+                    .run("{replSetInitiate: {_id: 'rs', settings: {heartbeatTimeoutSecs: 3}, members: [{_id: 0, host: '"
+                            + first.address() + "'}, {_id: 1, host: '" + second.address() + "'}]}}");
+            assertThat(reply.getList("warnings", String.class))
+                    .singleElement()
+                    .asString()
+                    .contains("heartbeatTimeoutSecs");
             data(first.client()).withWriteConcern(WriteConcern.W2).insertOne(new Document());
             second.admin().run("{replSetStepUp: 1}");
             data(second.client()).insertOne(new Document());
-            assertThat(second.admin().run("{serverStatus: 1}").getEmbedded(List.of("raft", "nanos", "log_worker_syncTime"), Double.class)).isPositive();
+            assertThat(second.admin()
+                            .run("{serverStatus: 1}")
+                            .getEmbedded(List.of("raft", "nanos", "log_worker_syncTime"), Double.class))
+                    .isPositive();
         }
         try (Mongod alone = new Mongod(root.resolve("b")).start()) {
             assertThat(new Admin(alone.client()).run("{hello: 1}")).doesNotContainKey("setName");
             assertThat(data(alone.client()).countDocuments()).isEqualTo(2);
-            assertThatThrownBy(() -> data(alone.client()).insertOne(new Document())).hasMessageContaining("read-only");
+            assertThatThrownBy(() -> data(alone.client()).insertOne(new Document()))
+                    .hasMessageContaining("read-only");
         }
     }
 }

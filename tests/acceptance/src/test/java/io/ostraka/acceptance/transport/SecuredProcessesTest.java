@@ -268,11 +268,18 @@ class SecuredProcessesTest {
         }
     }
 
-@Test
-void theTlsServerNameSelectsAHorizon() throws Exception {
-start("mongod", 0, " --replSet rs" + authority.flags("requireTLS", certificate));
-try (MongoClient inside = connect(host(0)); MongoClient outside = connect("localhost:" + first)) {
-new Admin(inside).run("{replSetInitiate: {_id: 'rs', members: [{_id: 0, host: '" + host(0) + "', horizons: {outside: 'localhost:30001'}}]}}");
-assertThat(new Admin(inside).run("{hello: 1}")).containsEntry("hosts", List.of(host(0)));
-assertThat(new Admin(outside).run("{hello: 1}")).containsEntry("hosts", List.of("localhost:30001")).containsEntry("primary", "localhost:30001").containsEntry("me", "localhost:30001"); } }
+    @Test
+    void theTlsServerNameSelectsAHorizon() throws Exception {
+        start("mongod", 0, " --replSet rs" + authority.flags("requireTLS", certificate));
+        String config = "{_id: 'rs', members: [{_id: 0, host: '" + host(0) + "', horizons: {outside: 'NAME:30001'}}]}";
+        try (MongoClient outside = connect("localhost:" + first)) {
+            new Admin(outside).run("{replSetInitiate: " + config.replace("NAME", "other.example") + "}");
+            assertThat(new Admin(outside).run("{hello: 1}")).containsEntry("hosts", List.of(host(0)));
+            new Admin(outside).run("{replSetReconfig: " + config.replace("NAME", "localhost") + ", force: true}");
+            assertThat(new Admin(outside).run("{hello: 1}"))
+                    .containsEntry("hosts", List.of("localhost:30001"))
+                    .containsEntry("primary", "localhost:30001")
+                    .containsEntry("me", "localhost:30001");
+        }
+    }
 }

@@ -1,25 +1,28 @@
 package io.ostraka.acceptance.transport;
 
-import java.util.List;
-import org.junit.jupiter.api.Tag;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.Test;
-import java.nio.file.Files;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.Map;
-import java.util.ArrayList;
-import java.util.regex.Pattern;
-import io.ostraka.acceptance.support.ChildProcess;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.acceptance.support.ChildProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Runs the shell blocks of the three-host guide in network namespaces. Namespace 0 is the workstation and the switch. */
 @Tag("long")
 @Timeout(900)
 class ThreeHostsTest {
     private static final Pattern BLOCK = Pattern.compile("```sh\n# On (.*?)\n(.*?)```", Pattern.DOTALL);
-    private static final Map<String, List<Integer>> HOSTS = Map.of("your workstation", List.of(0), "the first host", List.of(1), "each host", List.of(1, 2, 3));
+    private static final Map<String, List<Integer>> HOSTS =
+            Map.of("your workstation", List.of(0), "the first host", List.of(1), "each host", List.of(1, 2, 3));
 
     @TempDir
     Path directory;
@@ -28,7 +31,10 @@ class ThreeHostsTest {
 
     @Test
     void theGuideBuildsAClusterThatSurvivesTheLossOfAHost() throws Exception {
-        Assumptions.assumeTrue(new ProcessBuilder("sh", "-c", "ip netns add " + prefix + 0).start().waitFor() == 0);
+        Assumptions.assumeTrue(new ProcessBuilder("sh", "-c", "ip netns add " + prefix + 0)
+                        .start()
+                        .waitFor()
+                == 0);
         try {
             run(0, """
                     ip link set lo up
@@ -45,7 +51,9 @@ class ThreeHostsTest {
                       ip -n $NS$n link set lo up
                     done
                     """);
-            List<MatchResult> blocks = BLOCK.matcher(Files.readString(Path.of("../../docs/operations/three-hosts.md"))).results().toList();
+            List<MatchResult> blocks = BLOCK.matcher(Files.readString(Path.of("../../docs/operations/three-hosts.md")))
+                    .results()
+                    .toList();
             String output = "";
             for (MatchResult block : blocks) {
                 for (int host : HOSTS.get(block.group(1))) {
@@ -56,7 +64,10 @@ class ThreeHostsTest {
             run(0, "ip link set port1 down");
             assertThat(run(0, blocks.getLast().group(2))).contains("200 orders");
         } finally {
-            shell(List.of(), 0, "for n in 0 1 2 3; do kill -9 $(ip netns pids $NS$n) || true; ip netns delete $NS$n || true; done");
+            shell(
+                    List.of(),
+                    0,
+                    "for n in 0 1 2 3; do kill -9 $(ip netns pids $NS$n) || true; ip netns delete $NS$n || true; done");
         }
     }
 
@@ -66,12 +77,28 @@ class ThreeHostsTest {
 
     private String shell(List<String> runner, int host, String script) throws Exception {
         List<String> command = new ArrayList<>(runner);
-        command.addAll(List.of("bash", "-ec", "server=(\"$@\"); ostraka() { \"${server[@]}\" \"$@\"; }\n" + script, "guide"));
+        command.addAll(
+                List.of("bash", "-ec", "server=(\"$@\"); ostraka() { \"${server[@]}\" \"$@\"; }\n" + script, "guide"));
         command.addAll(ChildProcess.command(ChildProcess.classPath(), "io.ostraka.server.cli.Main"));
         Path log = Files.createTempFile(directory, "output", ".log");
-        ProcessBuilder builder = new ProcessBuilder(command).directory(directory.resolve(host == 0 ? "" : "192.0.2." + host).toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
-        builder.environment().putAll(Map.of("NS", prefix, "HOST", "192.0.2." + host, "ADMIN_PASSWORD", "first", "SHOP_PASSWORD", "second", "HOME", directory.toString(),
-                "PATH", Path.of("node_modules/.bin").toAbsolutePath() + ":" + System.getenv("PATH")));
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(directory.resolve(host == 0 ? "" : "192.0.2." + host).toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile());
+        builder.environment()
+                .putAll(Map.of(
+                        "NS",
+                        prefix,
+                        "HOST",
+                        "192.0.2." + host,
+                        "ADMIN_PASSWORD",
+                        "first",
+                        "SHOP_PASSWORD",
+                        "second",
+                        "HOME",
+                        directory.toString(),
+                        "PATH",
+                        Path.of("node_modules/.bin").toAbsolutePath() + ":" + System.getenv("PATH")));
         int status = builder.start().waitFor();
         String output = Files.readString(log);
         assertThat(status).as("%s", output).isZero();
