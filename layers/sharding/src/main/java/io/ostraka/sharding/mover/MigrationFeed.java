@@ -139,9 +139,10 @@ final class MigrationFeed {
         long from = request.after();
         while (true) {
             CompletableFuture<Void> told = pull.nextChange();
-            OplogBatch batch = batch(from);
+            OplogBatch batch = batch(from, from == request.after() ? request.skip() : 0);
             // Under steady writes, a distant recipient is always one round trip behind.
-            pull.caughtUp(batch.count() < parts.limits().lagRows() || !batch.hasMore());
+            pull.caughtUp(!batch.endsInsideTransaction()
+                    && (batch.count() < parts.limits().lagRows() || !batch.hasMore()));
             boolean mustTell = !request.drained() && pull.blockedAt() >= 0 && batch.upTo() >= pull.blockedAt();
             if (!batch.isEmpty() || mustTell || poll.hasPassed()) {
                 return batch.finish().put("blockedAt", pull.blockedAt()).build();
@@ -170,12 +171,12 @@ final class MigrationFeed {
         return sessions.page(after);
     }
 
-    private OplogBatch batch(long after) {
+    private OplogBatch batch(long after, int skip) {
         try (View view = parts.views().open()) {
             CollectionEntry entry = collection(view);
             ShardKey key = key(entry);
             return OplogBatch.read(
-                    view, entry.uuid(), after, sessions, parts.limits(), (batch, row) -> add(batch, row, view, key));
+                    view, entry.uuid(), after, skip, sessions, parts, (batch, row) -> add(batch, row, view, key));
         }
     }
 

@@ -384,8 +384,9 @@ final class MigrationRecipient {
 
     private void rows() {
         boolean drained = MigrationRecipientState.of(row) == MigrationRecipientState.DRAINED;
-        BsonDocument command =
-                new MoveRowsRequest(request.plan.id(), row.getInt64("upTo").getValue(), drained, documents).toBson();
+        BsonDocument command = new MoveRowsRequest(
+                        request.plan.id(), row.getInt64("upTo").getValue(), OplogBatch.skip(row), drained, documents)
+                .toBson();
         RawDocument reply = parts.call(request.donor, command, asking);
         List<MigrationWriter.Moved> changes = changes(reply);
         long upTo = reply.get("upTo").asInt64().getValue();
@@ -397,12 +398,12 @@ final class MigrationRecipient {
         boolean complete = blockedAt >= 0 && row.getInt64("upTo").getValue() >= blockedAt;
         if (!changes.isEmpty() && !complete) {
             BsonDocument next = MigrationRecipientState.PULLING.applyTo(row);
-            next.put("upTo", new BsonInt64(upTo));
+            OplogBatch.advance(next, reply);
             apply(changes, next);
             count(changes, ShardCount.DOCUMENTS_FOLLOWED, ShardCount.BYTES_FOLLOWED);
         } else {
             // A place without changes need not be stored: following it again gives the same.
-            row.put("upTo", new BsonInt64(upTo));
+            OplogBatch.advance(row, reply);
         }
         if (blockedAt >= 0 && upTo >= blockedAt && MigrationRecipientState.of(row) != MigrationRecipientState.DRAINED) {
             markDrained();

@@ -2,22 +2,28 @@ package io.ostraka.sharding.mover;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.View;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /** A size-limited batch of changes to one collection, which a migration or resharding donor sends to a recipient. */
 @NullMarked
 public final class OplogBatch {
+    private static final String SKIP = "skip";
+
     private final SessionFeed.OfRows sessions;
     private final RawBuilder reply = new RawBuilder(4096).openArray("docs");
     private int count;
     private long upTo;
+    private int skip;
     private boolean more;
 
     private OplogBatch(SessionFeed.OfRows sessions) {
@@ -25,18 +31,24 @@ public final class OplogBatch {
     }
 
     /**
-     * Reads the oplog after the given time. Entries with the same timestamp always stay in one batch.
+     * Reads the oplog after the given time. From data format 6, a batch can end inside a transaction, which may exceed a
+     * message. Recipients of earlier releases cannot resume there.
      *
+     * @param skip the number of entries at time {@code after + 1} that earlier batches covered
      * @param translator receives each write to the collection, except those of migrations, and adds what the recipient needs
      */
     public static OplogBatch read(
             View view,
             UUID collection,
             long after,
+            int skip,
             SessionFeed sessions,
-            MoveLimits limits,
+            MoverParts parts,
             BiConsumer<OplogBatch, OplogRow> translator) {
-        try (OplogReader reader = new OplogReader(view, after + 1, 0)) {
+        MoveLimits limits = parts.limits();
+        boolean maySplit =
+                DataFormat.SPLIT_CATCH_UP.isAllowedIn(parts.writes().format().getAsInt());
+        try (OplogReader reader = new OplogReader(view, after + 1, skip)) {
             OplogBatch batch = new OplogBatch(sessions.new OfRows(view));
             int scanned = 0;
             long time = after;
@@ -46,6 +58,12 @@ public final class OplogBatch {
                         || scanned >= limits.rowsScanned();
                 if (full && entry.time() != time) {
                     batch.upTo = time;
+                    batch.more = true;
+                    return batch;
+                }
+                if (maySplit && batch.count > 0 && batch.reply.size() >= limits.rowsBytes()) {
+                    batch.upTo = time - 1;
+                    batch.skip = entry.number();
                     batch.more = true;
                     return batch;
                 }
@@ -104,10 +122,28 @@ public final class OplogBatch {
         return more;
     }
 
-    /** Ends the batch and returns {@code {docs, sessions, upTo}}, to which the caller may add fields. */
+    public boolean endsInsideTransaction() {
+        return skip > 0;
+    }
+
+    /** Ends the batch and returns {@code {docs, sessions, upTo, skip}}, to which the caller may add fields. */
     public RawBuilder finish() {
         reply.close();
         sessions.putInto(reply);
-        return reply.put("upTo", upTo);
+        return reply.put("upTo", upTo).put(SKIP, skip);
+    }
+
+    /** Copies the position at which a batch ended into a recipient's progress document. */
+    public static void advance(BsonDocument progress, RawDocument reply) {
+        progress.put("upTo", reply.get("upTo"));
+        progress.remove(SKIP);
+        if (reply.get(SKIP) instanceof BsonInt32 entries && entries.getValue() > 0) {
+            progress.put(SKIP, entries);
+        }
+    }
+
+    /** Returns how many entries of a split transaction a progress document covers. */
+    public static int skip(BsonDocument progress) {
+        return progress.getInt32(SKIP, new BsonInt32(0)).getValue();
     }
 }

@@ -116,13 +116,14 @@ public final class MigrationRequests {
     }
 
     /** Recipient to donor: reports progress and fetches a batch of oplog entries. */
-    public record MoveRowsRequest(UUID plan, long after, boolean drained, DocumentSum documents) {
+    public record MoveRowsRequest(UUID plan, long after, int skip, boolean drained, DocumentSum documents) {
         public static final String NAME = "_shardsvrMoveRows";
 
         public static MoveRowsRequest parse(Fields fields) {
             return new MoveRowsRequest(
                     fields.own().asBinary().asUuid(),
                     fields.wholeNumber("after", 0),
+                    Math.toIntExact(fields.wholeNumber("skip", 0)),
                     fields.bool("drained", false),
                     new DocumentSum(
                             fields.wholeNumber("documents", 0),
@@ -131,9 +132,10 @@ public final class MigrationRequests {
         }
 
         public BsonDocument toBson() {
-            return documents.putInto(new BsonDocument(NAME, new BsonBinary(plan))
+            BsonDocument command = documents.putInto(new BsonDocument(NAME, new BsonBinary(plan))
                     .append("after", new BsonInt64(after))
                     .append("drained", BsonBoolean.valueOf(drained)));
+            return skip == 0 ? command : command.append("skip", new BsonInt64(skip));
         }
     }
 

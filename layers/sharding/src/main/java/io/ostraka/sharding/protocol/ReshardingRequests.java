@@ -242,20 +242,22 @@ public final class ReshardingRequests {
     }
 
     /** Recipient to donor: fetches a batch of oplog entries. */
-    public record ReshardRowsRequest(UUID plan, ShardId to, long after) {
+    public record ReshardRowsRequest(UUID plan, ShardId to, long after, int skip) {
         public static final String NAME = "_shardsvrReshardRows";
 
         public static ReshardRowsRequest parse(Fields fields) {
             return new ReshardRowsRequest(
                     fields.own().asBinary().asUuid(),
                     new ShardId(fields.requiredString("to")),
-                    fields.wholeNumber("after", 0));
+                    fields.wholeNumber("after", 0),
+                    Math.toIntExact(fields.wholeNumber("skip", 0)));
         }
 
         public BsonDocument toBson() {
-            return new BsonDocument(NAME, new BsonBinary(plan))
+            BsonDocument command = new BsonDocument(NAME, new BsonBinary(plan))
                     .append("to", new BsonString(to.name()))
                     .append("after", new BsonInt64(after));
+            return skip == 0 ? command : command.append("skip", new BsonInt64(skip));
         }
     }
 

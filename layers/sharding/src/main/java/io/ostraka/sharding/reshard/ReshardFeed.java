@@ -104,12 +104,12 @@ final class ReshardFeed {
      * The next rows: {@code {docs: [{d} | {i} ...], sessions: [{} ...], upTo: time, more: b}}. Waits a little for the first one, and
      * not beyond the time at which writers were blocked.
      */
-    RawDocument rows(long after, Operation operation) {
+    RawDocument rows(long after, int skip, Operation operation) {
         Deadline poll = operation.deadline().atMost(parts.limits().pollMillis());
         long from = after;
         while (true) {
             CompletableFuture<Void> ring = donated.bell().next();
-            OplogBatch batch = batch(from);
+            OplogBatch batch = batch(from, from == after ? skip : 0);
             boolean isLast = donated.blockedAt() > after && batch.upTo() >= donated.blockedAt();
             if (!batch.isEmpty() || isLast || poll.hasPassed()) {
                 return batch.finish().put("more", batch.hasMore()).build();
@@ -122,15 +122,16 @@ final class ReshardFeed {
         }
     }
 
-    private OplogBatch batch(long after) {
+    private OplogBatch batch(long after, int skip) {
         try (View view = parts.views().open()) {
             CollectionEntry entry = collection(view);
             return OplogBatch.read(
                     view,
                     entry.uuid(),
                     after,
+                    skip,
                     sessions,
-                    parts.limits(),
+                    parts,
                     (batch, row) -> add(batch, row, equal(view, entry, row)));
         }
     }

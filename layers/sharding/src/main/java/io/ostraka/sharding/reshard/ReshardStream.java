@@ -11,6 +11,7 @@ import io.ostraka.node.migration.ReshardWriter;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.loop.Pause;
 import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.mover.OplogBatch;
 import io.ostraka.sharding.mover.SessionIntake;
 import io.ostraka.sharding.protocol.ReshardingRequests.Donor;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardPageRequest;
@@ -210,13 +211,13 @@ final class ReshardStream implements Runnable {
 
     private void rows() {
         RawDocument reply = ask(new ReshardRowsRequest(
-                        request.plan().id(), self, progress.getInt64("upTo").getValue())
+                        request.plan().id(), self, progress.getInt64("upTo").getValue(), OplogBatch.skip(progress))
                 .toBson());
         List<ReshardWriter.Copied> changes = changes(reply);
         // Before the rows: with them their place is stored, and they are not asked for again.
         SessionIntake.merge(parts, reply, Optional.of(request.plan().newUuid()));
         BsonDocument next = progress.clone();
-        next.put("upTo", reply.get("upTo"));
+        OplogBatch.advance(next, reply);
         if (changes.isEmpty()) {
             // A place without changes need not be stored: following it again gives the same.
             progress = next;

@@ -116,7 +116,7 @@ public final class Resharder implements AutoCloseable {
                 CommandSpec.internal(
                                 ReshardRowsRequest.NAME, CommandRequirements.Kind.CONTROL, ReshardRowsRequest::parse)
                         .handleRaw((request, operation) ->
-                                reader(request.plan(), request.to()).rows(request.after(), operation)));
+                                reader(request.plan(), request.to()).rows(request.after(), request.skip(), operation)));
     }
 
     private static <R> Command<R> step(

@@ -1,0 +1,67 @@
+package io.ostraka.acceptance.transactions;
+
+import static com.mongodb.client.model.Filters.eq;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.model.Updates;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.bson.Document;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A recipient catches up with a transaction whose documents exceed one message. */
+@Timeout(120)
+class LargeTransactionCatchUpTest {
+    @Test
+    void aMigrationReceivesTheWholeTransaction(@TempDir Path directory) {
+        commitDuring(directory, "{moveChunk: '@db.things', find: {k: 1}, to: 'shard1'}");
+    }
+
+    @Test
+    @Tag("long")
+    void aReshardingReceivesTheWholeTransaction(@TempDir Path directory) {
+        commitDuring(directory, "{reshardCollection: '@db.things', key: {_id: 'hashed'}}");
+    }
+
+    private static void commitDuring(Path directory, String command) {
+        try (SkewedCluster cluster = new SkewedCluster(directory);
+                ClientSession session = cluster.client("router0").startSession()) {
+            ThreeShards data = ThreeShards.create(cluster.client("router0"));
+            MongoClient donor = cluster.client("shard0");
+            data.things().updateOne(eq("k", 1), Updates.set("payload", new byte[1 << 20]));
+            withholdOplog(donor, "alwaysOn");
+            CompletableFuture<Document> moving =
+                    CompletableFuture.supplyAsync(() -> data.admin(command), Thread::startVirtualThread);
+            Awaiting.await(() -> withholdOplog(donor, "alwaysOn") > 0 || moving.isDone());
+            session.startTransaction();
+            for (int i = 0; i < 47; i++) {
+                data.increment(session, 1);
+                data.things().insertOne(session, ThreeShards.document(100 + i, 2));
+            }
+            data.things().deleteOne(session, eq("k", 3));
+            session.commitTransaction();
+            List<Document> expected = data.things().find().into(new ArrayList<>());
+            withholdOplog(donor, "off");
+            assertThat(moving.join()).containsEntry("ok", 1.0);
+            assertThat(data.things().find().into(new ArrayList<>())).containsExactlyInAnyOrderElementsOf(expected);
+        }
+    }
+
+    /** Sets the fail point, and returns how many requests its previous setting rejected. */
+    private static long withholdOplog(MongoClient donor, String mode) {
+        return new Admin(donor)
+                .run(
+                        "{configureFailPoint: 'failCommand', mode: '" + mode
+                                + "', data: {failCommands: ['_shardsvrMoveRows', '_shardsvrReshardRows'], failInternalCommands: true, errorCode: 6}}")
+                .getLong("count");
+    }
+}
