@@ -171,7 +171,7 @@ public final class EmbeddedCluster implements AutoCloseable {
             // A client that waits only for the port must find all shards.
             await(joining);
             for (int i = 0; i < settings.routers(); i++) {
-                routers.add(RouterProcess.start(process(port(i)), config.connectionString()));
+                routers.add(RouterProcess.start(process(port(i), 1), config.connectionString()));
             }
         }
         faults.add(config);
@@ -205,13 +205,18 @@ public final class EmbeddedCluster implements AutoCloseable {
         return settings.port() == 0 ? 0 : settings.port() + place;
     }
 
+    /** All members share the platform threads of a few processes. Their connections grow with the square of their number. */
     private ProcessSettings process(int port) {
+        return process(port, Math.ceilDiv(settings.shards(), 4));
+    }
+
+    private ProcessSettings process(int port, int sharing) {
         return new ProcessSettings(
                 settings.bindIps(),
                 port,
                 key,
                 network.map(PartitionedNetwork::newEndpoint),
-                ProcessSettings.Limits.ofConnections(65_536),
+                ProcessSettings.Limits.ofConnections(65_536).sharedBy(sharing),
                 SlowSettings.over(settings.slowMillis()),
                 log,
                 hooks,

@@ -7,7 +7,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
@@ -33,7 +32,7 @@ final class CheckpointSender {
     private final RaftContext context;
     private final SnapshotInfo checkpoint;
     private final Path group;
-    private final String transfer = UUID.randomUUID().toString();
+    private final String transfer;
     private final Deque<CompletableFuture<byte[]>> inFlight = new ArrayDeque<>();
     private boolean started;
     private boolean needless;
@@ -44,6 +43,7 @@ final class CheckpointSender {
         this.channel = channel;
         this.context = context;
         this.checkpoint = checkpoint;
+        transfer = context.ids().uuid().toString();
         group = appender.getServer()
                 .getRaftStorage()
                 .getStorageDir()

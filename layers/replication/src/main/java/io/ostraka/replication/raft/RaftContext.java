@@ -1,6 +1,7 @@
 package io.ostraka.replication.raft;
 
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Ids;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -10,6 +11,7 @@ record RaftContext(
         RaftTransport transport,
         RaftTimes times,
         Clock clock,
+        Ids ids,
         BooleanSupplier frozen,
         Votes votes,
         ElectionTimeout election,

@@ -155,6 +155,7 @@ public final class RaftGroup implements ReplicaGroup {
                 settings.transport(),
                 settings.times(),
                 settings.clock(),
+                settings.ids(),
                 this::isFrozen,
                 votes,
                 election,
