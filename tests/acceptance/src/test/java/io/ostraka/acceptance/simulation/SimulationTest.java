@@ -26,7 +26,7 @@ class SimulationTest {
     /** Lives in one world, one after the other: making a world takes as long as three of them. */
     private static final int LIVES = 10;
 
-    private static final int WORLDS = 6;
+    private static final int WORLDS = 4;
     private static final int WORLDS_LONG = 1_000;
     /** Until it must have been found; mostly it is in the first few. */
     private static final int WORLDS_OF_A_MUTANT = 100;

@@ -113,6 +113,10 @@ public final class ChildProcess implements AutoCloseable {
                 classPath,
                 program));
         command.addAll(List.of(arguments));
+        if (classPath.equals(classPath())) {
+            command.set(command.indexOf("-cp") + 1, SharedClasses.CLASS_PATH);
+            command.addAll(1, SharedClasses.OPTIONS);
+        }
         return command;
     }
 

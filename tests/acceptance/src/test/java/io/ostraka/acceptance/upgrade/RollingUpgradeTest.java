@@ -1,6 +1,5 @@
 package io.ostraka.acceptance.upgrade;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.MongoException;
@@ -10,6 +9,7 @@ import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.TestSize;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -20,23 +20,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replaces each process of a format 1 cluster while a client writes. {@code -Dupgrade.from} names a built checkout. */
-@Tag("long")
+/** Replaces each process of a format 1 cluster while a client writes. The default suite uses shards of one member. */
 class RollingUpgradeTest {
     private static final String RELEASE = "88e548c";
+
+    private static final int MEMBERS = TestSize.of(1, 3);
 
     @TempDir
     Path root;
 
     private final int firstPort = ChildProcess.freePorts(7);
     private final Map<Integer, ChildProcess> processes = new HashMap<>();
-    private Path release;
+    private String release;
 
     @AfterEach
     void stop() {
@@ -45,30 +47,39 @@ class RollingUpgradeTest {
 
     @Test
     void noAcknowledgedWriteIsLost() throws Exception {
-        release = buildRelease();
-        IntStream.range(0, 5).forEach(node -> start(node, false));
-        initiate("a", 0, 1, 2);
+        release = Release.compile(RELEASE, root.resolve("release"));
+        IntStream.range(0, 5).filter(node -> node < MEMBERS || node > 2).forEach(node -> start(node, false));
+        initiate("a", IntStream.range(0, MEMBERS).toArray());
         initiate("b", 3);
         initiate("config", 4);
         start(5, false);
         start(6, false);
-        try (MongoClient client = MongoClients.create("mongodb://" + host(5) + "," + host(6))) {
+        try (MongoClient client =
+                MongoClients.create("mongodb://" + host(5) + "," + host(6) + "/?heartbeatFrequencyMS=500")) {
             Admin admin = new Admin(client);
             admin.run(new Document("addShard", "a/" + host(0)));
             admin.run(new Document("addShard", "b/" + host(3)));
             Format1Data.write(client);
             admin.run("{shardCollection: 'old.live', key: {k: 'hashed'}}");
             MongoCollection<Document> live = client.getDatabase("old").getCollection("live");
+            BsonDocument token;
+            try (var stream = live.watch().cursor()) {
+                live.insertOne(new Document("_id", "first"));
+                token = stream.next().getResumeToken();
+                live.deleteOne(new Document("_id", "first"));
+            }
             Queue<Integer> acknowledged = new ConcurrentLinkedQueue<>();
             AtomicBoolean done = new AtomicBoolean();
             CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> write(live, acknowledged, done));
             try {
                 // Member 0 has the highest priority, so an upgraded primary replicates to old secondaries.
-                for (int node : List.of(4, 0, 5, 1, 3, 2, 6)) {
+                for (int node : Stream.of(4, 0, 5, 1, 3, 2, 6)
+                        .filter(processes::containsKey)
+                        .toList()) {
                     assertThat(processes.get(node).stop()).isZero();
                     start(node, true);
                     int before = acknowledged.size();
-                    Awaiting.await(() -> acknowledged.size() > before + 100);
+                    Awaiting.await(() -> acknowledged.size() > before + TestSize.of(5, 100));
                     if (node == 5) {
                         try (MongoClient upgraded = direct(5)) {
                             assertThat(new Admin(upgraded)
@@ -88,8 +99,11 @@ class RollingUpgradeTest {
                         .satisfies(found -> assertThat(found).containsEntry("n", List.of(0, 1)));
             }
             Format1Data.verify(client);
-            Awaiting.await(
-                    () -> IntStream.range(0, 3).mapToObj(this::hash).distinct().count() == 1);
+            try (var stream = live.watch().resumeAfter(token).cursor()) {
+                assertThat(stream.next().getOperationTypeString()).isEqualTo("delete");
+            }
+            Awaiting.await(() ->
+                    IntStream.range(0, MEMBERS).mapToObj(this::hash).distinct().count() == 1);
         }
     }
 
@@ -105,25 +119,9 @@ class RollingUpgradeTest {
         }
     }
 
-    private Path buildRelease() throws Exception {
-        if (System.getProperty("upgrade.from") != null) {
-            return Path.of(System.getProperty("upgrade.from"));
-        }
-        Path checkout = root.resolve("release");
-        for (List<String> command : List.of(
-                List.of("git", "clone", "-q", "--no-checkout", "../..", checkout.toString()),
-                List.of("git", "-C", checkout.toString(), "checkout", "-q", RELEASE),
-                List.of(checkout + "/ostraka", "build"))) {
-            Process step = new ProcessBuilder(command).redirectErrorStream(true).start();
-            String output = new String(step.getInputStream().readAllBytes(), UTF_8);
-            assertThat(step.waitFor()).as(output).isZero();
-        }
-        return checkout;
-    }
-
     private void start(int node, boolean upgraded) {
         List<String> command = ChildProcess.command(
-                upgraded ? ChildProcess.classPath() : release + "/server/target/dist/lib/*",
+                upgraded ? ChildProcess.classPath() : release,
                 "io.ostraka.server.cli.Main",
                 node < 5 ? "mongod" : "mongos",
                 "--port",
