@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -96,8 +97,11 @@ final class ForcedReconfiguration {
         for (MemberProbe found : byHost.values()) {
             MemberProbe first = found.isInGroupOf(set) ? running.putIfAbsent(found.id(), found) : null;
             if (first != null && !first.process().equals(found.process())) {
-                throw rejected(
-                        "%s and %s are copies of one member. Stop one of them.".formatted(first.host(), found.host()));
+                throw rejected(String.format(
+                        Locale.ROOT,
+                        "%s and %s are copies of one member. Stop one of them.",
+                        first.host(),
+                        found.host()));
             }
         }
     }
@@ -160,7 +164,8 @@ final class ForcedReconfiguration {
                         .thenComparing(MemberProbe::id))
                 .orElseThrow();
         if (!isElectable(newest)) {
-            throw rejected("%s has the latest writes, so it needs a priority above 0.".formatted(newest.host()));
+            throw rejected(String.format(
+                    Locale.ROOT, "%s has the latest writes, so it needs a priority above 0.", newest.host()));
         }
         if (!isSelf(newest)) {
             return forward(newest);
@@ -189,10 +194,14 @@ final class ForcedReconfiguration {
                     && !(found.isInGroupOf(set) && isWanted(Objects.requireNonNull(running.get(found.id()))))) {
                 throw rejected(
                         found.isInGroupOf(set)
-                                ? "%s is still running. Stop it, or keep it in the configuration."
-                                        .formatted(found.host())
-                                : "%s has left this member's replica set or was recovered separately. Check its rs.status()."
-                                        .formatted(found.host()));
+                                ? String.format(
+                                        Locale.ROOT,
+                                        "%s is still running. Stop it, or keep it in the configuration.",
+                                        found.host())
+                                : String.format(
+                                        Locale.ROOT,
+                                        "%s has left this member's replica set or was recovered separately. Check its rs.status().",
+                                        found.host()));
             }
         }
         Map<Integer, UUID> ids = new HashMap<>();
@@ -255,11 +264,11 @@ final class ForcedReconfiguration {
                 .map(Map.Entry::getValue)
                 .sorted()
                 .toList();
-        String warning =
-                "Writes after %s that reached only %s are lost, even if acknowledged. Keep those members stopped, or empty their directories."
-                        .formatted(
-                                Instant.ofEpochSecond(Integer.toUnsignedLong(time.getTime())),
-                                String.join(" and ", lost));
+        String warning = String.format(
+                Locale.ROOT,
+                "Writes after %s that reached only %s are lost, even if acknowledged. Keep those members stopped, or empty their directories.",
+                Instant.ofEpochSecond(Integer.toUnsignedLong(time.getTime())),
+                String.join(" and ", lost));
         LogEvent.log(LOG.atWarn(), 20_001_002, "Recovering from the loss of a majority: {warning}", warning);
         return new BsonDocument(
                         "lostMembers",

@@ -35,6 +35,7 @@ import io.ostraka.wire.replicaset.ReplicaSetClient;
 import io.ostraka.wire.replicaset.RetryPolicy;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -241,14 +242,16 @@ final class MigrationDonor {
                 }
                 attempts++;
                 if (lateCatchUps == MAX_LATE_CATCH_UPS) {
-                    return Optional.of(
-                            "The recipient did not catch up in %d critical sections. Check its load and the network, then retry."
-                                    .formatted(lateCatchUps));
+                    return Optional.of(String.format(
+                            Locale.ROOT,
+                            "The recipient did not catch up in %d critical sections. Check its load and the network, then retry.",
+                            lateCatchUps));
                 }
                 if (attempts == MAX_ATTEMPTS) {
-                    return Optional.of(
-                            "Running writes did not finish in %d critical sections. Retry when long updates and deletes have ended."
-                                    .formatted(attempts));
+                    return Optional.of(String.format(
+                            Locale.ROOT,
+                            "Running writes did not finish in %d critical sections. Retry when long updates and deletes have ended.",
+                            attempts));
                 }
                 parts.counters().increment(ShardCount.STEPS_BACK);
                 steps.at(MoveSteps.Step.FOLLOW);
