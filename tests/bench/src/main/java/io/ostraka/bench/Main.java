@@ -16,6 +16,8 @@ import io.ostraka.bench.processes.SecurityBench;
 import io.ostraka.bench.processes.TransactionBench;
 import io.ostraka.bench.replication.ReplicationBench;
 import io.ostraka.bench.scale.ScaleBench;
+import io.ostraka.bench.scale.ShardCountBench;
+import io.ostraka.bench.soak.SoakBench;
 import io.ostraka.bench.stream.StreamLatency;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -37,6 +39,8 @@ public final class Main {
                    ostraka bench security [DIR]        the cost of access control and TLS, here or on the MongoDB in DIR
                    ostraka bench backup DIR [MB]  backup and restore beside the database tools in DIR
                    ostraka bench network MS MBIT LOSS [DIR]  a cluster across slow links, or the MongoDB in DIR; needs root
+                   ostraka bench shards [COUNT ...]    CPU time and messages of each role, from 1 to 50 shards
+                   ostraka bench soak [MINUTES [DIR]]  checked load with kills, migrations and backups; plots resource use
                    ostraka bench hedging               read p99 with one slow secondary
                    ostraka bench streams [INSERTS]      how soon change streams tell of a write
                    ostraka bench lab [DOCUMENTS]        the shard key lab ranks 20 keys
@@ -68,6 +72,8 @@ public final class Main {
             case "compare", "concurrent", "contention", "rebalance" -> CompareCommand.run(what, Arrays.asList(rest));
             case "backup" -> BackupBench.run(Arrays.asList(rest));
             case "network" -> NetworkBench.run(Arrays.asList(rest));
+            case "shards" -> ShardCountBench.run(Arrays.asList(rest));
+            case "soak" -> SoakBench.run(Arrays.asList(rest));
             case "hedging" -> HedgingBench.run();
             case "scale" -> ScaleBench.run();
             case "lab" -> LabBench.candidates(rest.length == 0 ? 100_000 : Integer.parseInt(rest[0]));

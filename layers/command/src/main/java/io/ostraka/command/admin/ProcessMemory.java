@@ -24,6 +24,8 @@ final class ProcessMemory {
         BsonDocument section = new BsonDocument("bits", new BsonInt32(Long.SIZE));
         megabytes("/proc/self/status", "VmRSS").ifPresent(size -> section.put("resident", new BsonInt32(size)));
         megabytes("/proc/self/status", "VmSize").ifPresent(size -> section.put("virtual", new BsonInt32(size)));
+        Runtime runtime = Runtime.getRuntime();
+        section.put("heapUsed", new BsonInt32((int) ((runtime.totalMemory() - runtime.freeMemory()) >> 20)));
         return section.append("supported", BsonBoolean.valueOf(section.containsKey("resident")));
     }
 

@@ -357,12 +357,6 @@ class ReplicaSetTest {
         }
     }
 
-    private static Document config(Members members, int number) {
-        try (MongoClient client = members.direct(number)) {
-            return config(client);
-        }
-    }
-
     @Test
     void aPlannedStepDownIsSeenByNobody() {
         try (Members members = new Members(folder, 3)) {

@@ -122,6 +122,8 @@ class CommitCrashTest {
                                 "--setParameter",
                                 "orphanCleanupDelaySecs=0",
                                 "--setParameter",
+                                "minSnapshotHistoryWindowInSeconds=1200",
+                                "--setParameter",
                                 "transactionLifetimeLimitSeconds=15"));
         arguments.addAll(
                 List.of("--port", Integer.toString(firstPort + process), "--setParameter", "enableTestCommands=1"));
@@ -177,6 +179,7 @@ class CommitCrashTest {
     void historiesSurviveACrashOfEachProcessAtEachStep() {
         Admin admin = direct.getLast();
         ThreeShards data = ThreeShards.create(admin.client());
+        BsonTimestamp start = data.admin("{ping: 1}").get("operationTime", BsonTimestamp.class);
         List<String> namespaces = List.of("d.accounts", "d.lists");
         namespaces.forEach(namespace ->
                 admin.run(format("{shardCollection: '%s', key: {_id: 'hashed'}, numInitialChunks: 9}", namespace)));
@@ -204,6 +207,7 @@ class CommitCrashTest {
                 },
                 "crashes during two-phase commit");
         chunks.check(admin.client());
+        new StreamPrefix(command -> data.database().runCommand(command, BsonDocument.class), "things").check(start, 1);
     }
 
     /** Stops a transaction on three shards at a step, restarts a process, and recovers the outcome through the other router. */

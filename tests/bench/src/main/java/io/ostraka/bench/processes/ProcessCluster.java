@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
@@ -23,7 +24,8 @@ import org.slf4j.LoggerFactory;
 public final class ProcessCluster implements AutoCloseable {
     private final Optional<Path> installation;
     private final Path directory = Files.createTempDirectory("ostraka-bench");
-    private final List<Process> processes = new ArrayList<>();
+    private final List<Process> processes = new CopyOnWriteArrayList<>();
+    private final List<ProcessBuilder> builders = new ArrayList<>();
     private final List<MongoClient> clients = new ArrayList<>();
     private final List<MongoClient> shardMembers = new ArrayList<>();
 
@@ -138,8 +140,10 @@ public final class ProcessCluster implements AutoCloseable {
         command.addAll(options);
         ProcessBuilder builder = new ProcessBuilder(command);
 
+        builders.add(builder);
         processes.add(builder.redirectErrorStream(true)
-                .redirectOutput(directory.resolve(port + ".log").toFile())
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        directory.resolve(port + ".log").toFile()))
                 .start());
         return host.address() + ":" + port;
     }
@@ -153,6 +157,16 @@ public final class ProcessCluster implements AutoCloseable {
                 Files.delete(file);
             }
         }
+    }
+
+    /** Returns a process by its position in the order of starts. */
+    public ProcessHandle process(int number) {
+        return processes.get(number).toHandle();
+    }
+
+    public void killAndRestart(int number) throws IOException {
+        processes.get(number).destroyForcibly().onExit().join();
+        processes.set(number, builders.get(number).start());
     }
 
     public boolean runsThisBuild() {

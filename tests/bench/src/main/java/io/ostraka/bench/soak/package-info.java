@@ -1,0 +1,2 @@
+/** An endurance run that checks results and plots resource use. */
+package io.ostraka.bench.soak;
