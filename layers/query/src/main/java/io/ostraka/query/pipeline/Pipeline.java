@@ -62,7 +62,7 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
 
     /** Stages that MongoDB has, and why they are not here. */
     private static final Map<String, String> ELSEWHERE = Map.of(
-            "$queryStats", "it is available only in Atlas",
+            "$queryStats", "query statistics are not collected; use the profiler",
             "$rankFusion",
                     "it is a preview feature in MongoDB 8.0; combine ranked pipelines with $unionWith and $group");
 
