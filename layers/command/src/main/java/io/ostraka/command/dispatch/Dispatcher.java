@@ -12,6 +12,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.memory.DecodeSlots;
 import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.memory.RequestMemory;
@@ -72,6 +73,7 @@ public final class Dispatcher {
     private final AccessControl access;
     private final ClusterTimeSource time;
     private final Clock clock;
+    private final DecodeSlots decodeSlots;
     private final Operations operations;
     private final OpCounters counters = new OpCounters();
     private final SlowOperations slow;
@@ -111,6 +113,7 @@ public final class Dispatcher {
         this.access = access;
         this.time = time;
         this.clock = clock;
+        decodeSlots = new DecodeSlots(MemoryBudget.HEAP, clock);
         this.operations = operations;
         this.slow = slow;
         this.admission = admission;
@@ -386,7 +389,7 @@ public final class Dispatcher {
         Optional<CommandException> error = Optional.empty();
         try (Admission.Seat _ = admission.enter(command.needs().kind(), operation)) {
             operation.checkAlive();
-            RawDocument answer = command.run(request, operation);
+            RawDocument answer = operation.memory().withDecodeSlots(decodeSlots, () -> command.run(request, operation));
             reply = Optional.of(answer);
             if (!operation.client().ofCluster()) {
                 observer.succeeded(command.name(), namespace, fields);

@@ -157,6 +157,14 @@ public final class RawCursor {
 
     /** The value, decoded. */
     public BsonValue value() {
+        if (isDocument() || isArray()) {
+            Decoding.before(bytes, valueAt, isArray());
+        }
+        return decode();
+    }
+
+    /** Decodes the value without announcing it to {@link Decoding}. */
+    BsonValue decode() {
         return RawValues.decode(bytes, type, valueAt, valueSize());
     }
 }

@@ -113,17 +113,23 @@ public final class RawDocument {
 
     /** Decodes the whole document. Iteration sees every occurrence of a repeated name, lookup the first. */
     public BsonDocument toBson() {
+        Decoding.before(bytes, offset, false);
+        return decode();
+    }
+
+    /** Decodes the document without announcing it to {@link Decoding}. */
+    BsonDocument decode() {
         BsonDocument document = new BsonDocument();
         for (RawCursor field = cursor(); field.next(); ) {
             String name = field.name();
-            BsonValue value = field.value();
+            BsonValue value = field.decode();
             BsonValue earlier = document.put(name, value);
             if (earlier != null) {
                 RepeatedFields all = new RepeatedFields();
                 all.putAll(document.append(name, earlier));
                 all.add(name, value);
                 while (field.next()) {
-                    all.add(field.name(), field.value());
+                    all.add(field.name(), field.decode());
                 }
                 return all;
             }

@@ -27,7 +27,7 @@ final class RawValues {
         return switch (type) {
             case 0x01 -> new BsonDouble(Bytes.getDouble(bytes, at));
             case 0x02 -> new BsonString(new String(bytes, at + 4, Bytes.getInt(bytes, at) - 1, StandardCharsets.UTF_8));
-            case 0x03 -> RawDocument.at(bytes, at).toBson();
+            case 0x03 -> RawDocument.at(bytes, at).decode();
             case 0x04 -> array(bytes, at);
             case 0x05 ->
                 bytes[at + 4] == RawBuilder.OLD_BINARY
@@ -48,7 +48,7 @@ final class RawValues {
         BsonArray array = new BsonArray();
         RawCursor cursor = RawDocument.at(bytes, at).cursor();
         while (cursor.next()) {
-            array.add(cursor.value());
+            array.add(cursor.decode());
         }
         return array;
     }

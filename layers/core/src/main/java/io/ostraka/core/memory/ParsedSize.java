@@ -1,5 +1,6 @@
 package io.ostraka.core.memory;
 
+import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import java.util.List;
@@ -25,11 +26,17 @@ public final class ParsedSize {
     private static final List<String> DATA_OPERATORS =
             List.of("$literal", "$const", "$documents", "$in", "$nin", "$eq", "$ne");
 
+    private static final List<String> EXPRESSION_OPERATORS =
+            List.of("$set", "$addFields", "$project", "$replaceWith", "$replaceRoot", "$group", "$expr");
+
+    /** The additional copies of a nested pipeline, for each enclosing stage. */
+    private static final int NESTED_COPIES = 2;
+
     private ParsedSize() {}
 
     /** Estimates a command, filter, stage or definition. */
     public static long of(RawDocument query) {
-        return container(query, false, QUERY_COPIES);
+        return container(query, false, QUERY_COPIES, false);
     }
 
     public static long of(List<RawDocument> queries) {
@@ -38,17 +45,17 @@ public final class ParsedSize {
 
     /** Estimates one field of a command. */
     public static long of(RawCursor field) {
-        return element(field, false, QUERY_COPIES);
+        return element(field, false, QUERY_COPIES, false);
     }
 
     /** Estimates an update operator's field, whose value is decoded once and not interpreted. */
     public static long ofAssignment(RawCursor field) {
-        return name(field, QUERY_COPIES) + element(field, true, 1);
+        return name(field, QUERY_COPIES) + element(field, true, 1, false);
     }
 
     /** Estimates the values of variables, which are decoded once. A query is charged for each use separately. */
     public static long ofConstant(RawCursor field) {
-        return element(field, false, 1);
+        return element(field, false, 1, false);
     }
 
     /** Returns the part of an estimate that outlives planning. */
@@ -56,27 +63,37 @@ public final class ParsedSize {
         return parsedBytes / 2;
     }
 
-    private static long container(RawDocument container, boolean array, int copies) {
+    private static long container(RawDocument container, boolean array, int copies, boolean inOperand) {
         long total = copies * CONTAINER_BYTES;
         for (RawCursor element = container.cursor(); element.next(); ) {
-            total += element(element, array, copies);
+            total += element(element, array, copies, inOperand);
         }
         return total;
     }
 
-    private static long element(RawCursor element, boolean inArray, int copies) {
+    private static long element(RawCursor element, boolean inArray, int copies, boolean inOperand) {
         long own = copies * VALUE_BYTES + (inArray ? 0 : name(element, copies));
         long size = element.valueSize();
         boolean query = copies >= QUERY_COPIES;
+        boolean takesData = query && isOneOf(element, DATA_OPERATORS);
+        if (element.isDocument() && (takesData || (inOperand && inArray)) && isData(element)) {
+            return constant(element, copies);
+        }
+        boolean operand = takesData
+                || (query && isOneOf(element, EXPRESSION_OPERATORS))
+                || (inOperand && !element.nameEquals("$elemMatch"));
         return own
-                - (query && takesData(element) ? sharedDocuments(element) : 0)
                 + switch (element.type()) {
                     // Each enclosing stage keeps its own copy of a nested pipeline.
                     case DOCUMENT ->
-                        container(element.document(), false, query && nestsPipeline(element) ? copies + 2 : copies)
+                        container(
+                                        element.document(),
+                                        false,
+                                        query && nestsPipeline(element) ? copies + NESTED_COPIES : copies,
+                                        operand)
                                 + (query && element.nameEquals("$bucket") ? buckets(element.document()) : 0);
                     case ARRAY ->
-                        container(element.document(), true, copies)
+                        container(element.document(), true, copies, operand)
                                 + (element.nameEquals("$unset")
                                         ? pathParts(element.array(), element.valueOffset(), element.valueSize())
                                         : 0);
@@ -87,26 +104,23 @@ public final class ParsedSize {
                 };
     }
 
-    private static boolean takesData(RawCursor operator) {
+    private static boolean isOneOf(RawCursor operator, List<String> names) {
         return (operator.isArray() || operator.isDocument())
                 && isOperator(operator)
-                && DATA_OPERATORS.stream().anyMatch(operator::nameEquals);
+                && names.stream().anyMatch(operator::nameEquals);
     }
 
     private static boolean isOperator(RawCursor field) {
         return field.array()[field.nameOffset()] == '$';
     }
 
-    /** Estimates one copy of an operand's constant documents, which the syntax tree shares with the decoded request. */
-    private static long sharedDocuments(RawCursor operand) {
-        if (!operand.isArray()) {
-            return operand.isDocument() && isData(operand) ? element(operand, true, 1) : 0;
-        }
-        long total = 0;
-        for (RawCursor item = operand.document().cursor(); item.next(); ) {
-            total += sharedDocuments(item);
-        }
-        return total;
+    /**
+     * Estimates a constant document. The syntax tree shares it with the decoded request, so it exists once for each level
+     * of pipelines. A plan may copy it once; a nested plan is charged when it runs.
+     */
+    private static long constant(RawCursor document, int copies) {
+        int levels = 1 + (copies - QUERY_COPIES) / NESTED_COPIES;
+        return Math.max(2, levels) * (VALUE_BYTES + Decoding.heapBytes(document));
     }
 
     /** Whether a value has no operator, path or variable at any depth. */

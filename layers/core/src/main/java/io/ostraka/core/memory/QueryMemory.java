@@ -69,6 +69,11 @@ public final class QueryMemory implements AutoCloseable {
         }
     }
 
+    /** Whether the request's own estimate covers a decoded value. Internal commands have no estimate and never wait. */
+    boolean coversDecoding(long bytes) {
+        return parsedBytes == 0 || bytes <= parsedBytes;
+    }
+
     private synchronized MemoryBudget.Reservation requestReservation(MemoryBudget.Use use) {
         if (request == null) {
             request = budget.open(use);

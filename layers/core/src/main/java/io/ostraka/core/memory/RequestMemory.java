@@ -1,11 +1,13 @@
 package io.ostraka.core.memory;
 
+import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.time.Clock;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The memory that one request reserves for large documents and replies, held until its reply has been sent. It is bound
@@ -32,6 +34,8 @@ public final class RequestMemory implements AutoCloseable {
     private final MemoryBudget budget;
     private final Clock clock;
     private volatile Runnable interruption = () -> {};
+    private volatile DecodeSlots.@Nullable Slot slot;
+    private volatile long slotBytes;
     private volatile boolean closed;
 
     public RequestMemory(MemoryBudget budget, Clock clock) {
@@ -68,8 +72,41 @@ public final class RequestMemory implements AutoCloseable {
         }
     }
 
+    /** Runs a command, which waits for a slot wherever it decodes a large value. */
+    public <T> T withDecodeSlots(DecodeSlots slots, Supplier<T> command) {
+        return Decoding.guarded(bytes -> beforeDecoding(slots, bytes), command);
+    }
+
+    private void beforeDecoding(DecodeSlots slots, long bytes) {
+        if (closed || query.coversDecoding(bytes) || !slots.isNeededFor(bytes) || DECODED.isBound()) {
+            return;
+        }
+        DecodeSlots.Slot held = slot;
+        if (held == null || !held.covers(bytes)) {
+            releaseSlot();
+            slotBytes = bytes;
+            slot = slots.acquire(bytes, query::checkInterrupted);
+        }
+    }
+
+    /** Lets the next request decode, unless this one is still charged for its values, as a join is. */
+    public void yieldDecodeSlot() {
+        if (slot != null && query.expandedBytes() < slotBytes) {
+            releaseSlot();
+        }
+    }
+
+    private void releaseSlot() {
+        DecodeSlots.Slot held = slot;
+        if (held != null) {
+            slot = null;
+            held.release();
+        }
+    }
+
     /** Waits for room to work on stored documents of this size, one at a time. */
     public void reserveDocument(int bytes) {
+        yieldDecodeSlot();
         if (!reserve(documents, bytes, WAIT_TIMEOUT_NANOS)) {
             throw exhausted("read a document", bytes);
         }
@@ -141,5 +178,6 @@ public final class RequestMemory implements AutoCloseable {
         documents.close();
         replies.close();
         query.close();
+        releaseSlot();
     }
 }

@@ -433,6 +433,7 @@ public final class Operation {
         try {
             if (!future.isDone()) {
                 slice.release();
+                memory().yieldDecodeSlot();
                 mark.await(future, deadline.clock(), Math.min(nanosAtMost, deadline.nanosLeft()));
                 slice.restart();
             }

@@ -1,5 +1,6 @@
 package io.ostraka.query.expression;
 
+import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
@@ -81,14 +82,14 @@ final class EvaluationMemory implements AutoCloseable {
 
     void beforeDecoding(RawDocument document) {
         if (document.size() > SMALL_DOCUMENT_BYTES) {
-            holdTotal(held + ValueSize.decodedBytes(document, false));
+            holdTotal(held + Decoding.announce(Decoding.heapBytes(document, false)));
             addWork(WORK_BETWEEN_CHECKS);
         }
     }
 
     void beforeDecoding(RawDocument document, FieldPath path) {
         if (document.size() > SMALL_DOCUMENT_BYTES) {
-            long bytes = decodedBytes(document, path, 0);
+            long bytes = Decoding.announce(decodedBytes(document, path, 0));
             holdTotal(held + bytes);
             addWork(bytes / ValueSize.VALUE_BYTES);
         }
@@ -100,7 +101,7 @@ final class EvaluationMemory implements AutoCloseable {
             return 0;
         }
         if (part == path.length() - 1) {
-            return ValueSize.decodedBytes(found);
+            return Decoding.heapBytes(found);
         }
         if (!found.isArray()) {
             return found.isDocument() ? decodedBytes(found.document(), path, part + 1) : 0;

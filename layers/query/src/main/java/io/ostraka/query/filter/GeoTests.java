@@ -2,7 +2,10 @@ package io.ostraka.query.filter;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
+import io.ostraka.core.bson.Decoding;
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.geo.AreaParser;
 import io.ostraka.query.geo.Geometry;
@@ -15,6 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonNumber;
@@ -108,12 +113,22 @@ public final class GeoTests {
 
     /** The documents and arrays at a path, through arrays on the way; an array at its end is given whole. */
     public static List<BsonValue> values(RawDocument document, FieldPath path) {
+        if (document.size() > RequestMemory.EXEMPT_BYTES) {
+            LongAdder bytes = new LongAdder();
+            forEachContainer(document, path, found -> bytes.add(Decoding.heapBytes(found)));
+            var _ = Decoding.announce(bytes.sum());
+        }
         List<BsonValue> values = new ArrayList<>();
+        forEachContainer(document, path, found -> values.add(found.value()));
+        return values;
+    }
+
+    private static void forEachContainer(RawDocument document, FieldPath path, Consumer<RawCursor> action) {
         boolean unused = PathWalk.any(document, path, new PathWalk.CursorTest() {
             @Override
-            public boolean test(io.ostraka.core.bson.RawCursor valueOrNull) {
+            public boolean test(RawCursor valueOrNull) {
                 if (valueOrNull != null && (valueOrNull.isDocument() || valueOrNull.isArray())) {
-                    values.add(valueOrNull.value());
+                    action.accept(valueOrNull);
                 }
                 return false;
             }
@@ -123,7 +138,6 @@ public final class GeoTests {
                 return false;
             }
         });
-        return values;
     }
 
     /** The condition by whose distances documents are sorted, if a filter has one. */

@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.QUERY_EXCEEDED_MEMORY_LIMIT_NO_DIS
 import static io.ostraka.core.error.ErrorCode.SWITCH_NO_BRANCH;
 import static io.ostraka.core.error.ErrorCode.location;
 
+import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.KeyString;
@@ -188,7 +189,7 @@ public final class GroupExecutor implements BlockingStage {
 
     private void holdDecoded(RawDocument row) {
         if (row.size() > OperatorMemory.STEP_BYTES) {
-            memory.hold(heapBytes + ValueSize.decodedBytes(row, false));
+            memory.hold(heapBytes + Decoding.heapBytes(row, false));
         }
     }
 

@@ -2,6 +2,7 @@ package io.ostraka.query.group;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.query.accumulator.Accumulator;
@@ -90,7 +91,7 @@ final class GroupRuns implements AutoCloseable {
                 GroupState state = new GroupState(GroupState.idOf(RawDocument.of(next.value())), fields, context);
                 while (next != null && Arrays.equals(next.key(), key)) {
                     RawDocument partial = RawDocument.of(next.value());
-                    memory.hold(state.heapBytes() + ValueSize.decodedBytes(partial, false));
+                    memory.hold(state.heapBytes() + Decoding.heapBytes(partial, false));
                     state.combine(partial);
                     next = rows.hasNext() ? rows.next() : null;
                 }

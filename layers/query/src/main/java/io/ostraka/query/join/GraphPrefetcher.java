@@ -9,6 +9,7 @@ import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
+import io.ostraka.query.value.ValueSize;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -82,7 +83,11 @@ public final class GraphPrefetcher implements DocumentStream {
     /** Returns false if the batch's part of the graph cannot be held. */
     private boolean explore() {
         List<BsonValue> frontier = new ArrayList<>();
-        ahead.forEach(document -> frontier.addAll(GraphLookupExecutor.startValues(stage, document, context)));
+        for (RawDocument document : ahead) {
+            if (!extend(frontier, GraphLookupExecutor.startValues(stage, document, context))) {
+                return false;
+            }
+        }
         for (long depth = 0; !frontier.isEmpty() && (stage.depthMax() < 0 || depth <= stage.depthMax()); depth++) {
             Map<KeyString, List<RawDocument>> level = new HashMap<>();
             BsonArray values = new BsonArray();
@@ -121,10 +126,21 @@ public final class GraphPrefetcher implements DocumentStream {
                         same.add(document);
                     }
                 }
-                next.addAll(JoinValues.at(document, stage.connectFrom()));
+                if (!extend(next, JoinValues.at(document, stage.connectFrom()))) {
+                    return false;
+                }
             }
         }
         return true;
+    }
+
+    /** Adds values to a frontier. Returns false if their decoded form cannot be held. */
+    private boolean extend(List<BsonValue> frontier, List<BsonValue> values) {
+        ValueSize size = new ValueSize("$graphLookup");
+        values.forEach(size::add);
+        frontier.addAll(values);
+        bytes += size.heapBytes();
+        return bytes <= MAX_BYTES && memory.tryHold(bytes);
     }
 
     private boolean hold(long more) {

@@ -1,11 +1,11 @@
 package io.ostraka.query.join;
 
+import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.path.FieldPath;
-import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +32,8 @@ final class JoinValues {
     static List<BsonValue> at(RawDocument document, FieldPath path) {
         if (document.size() > RequestMemory.EXEMPT_BYTES) {
             LongAdder bytes = new LongAdder();
-            collect(document, path, 0, found -> bytes.add(ValueSize.decodedBytes(found)));
-            QueryMemory.current().holdExpansion(bytes.sum());
+            collect(document, path, 0, found -> bytes.add(Decoding.heapBytes(found)));
+            QueryMemory.current().holdExpansion(Decoding.announce(bytes.sum()));
         }
         List<BsonValue> values = new ArrayList<>();
         collect(document, path, 0, found -> {

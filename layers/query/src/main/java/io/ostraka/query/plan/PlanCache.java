@@ -2,6 +2,7 @@ package io.ostraka.query.plan;
 
 import static io.ostraka.core.error.ErrorCode.EXCEEDED_MEMORY_LIMIT;
 
+import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.memory.ParsedSize;
@@ -103,7 +104,7 @@ public final class PlanCache {
 
     /** Caches a plan, unless its query is so large that it would evict many others. */
     public void put(Cached entry) {
-        long size = heapBytes(entry.query) + ValueSize.decodedBytes(RawDocument.of(entry.plan), false);
+        long size = heapBytes(entry.query) + Decoding.heapBytes(RawDocument.of(entry.plan), false);
         Key key = new Key(entry.collection, entry.shape);
         synchronized (this) {
             remove(key);

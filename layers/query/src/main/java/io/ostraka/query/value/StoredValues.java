@@ -1,5 +1,6 @@
 package io.ostraka.query.value;
 
+import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.QueryMemory;
@@ -16,7 +17,7 @@ public final class StoredValues {
     /** Decodes a value, or throws ExceededMemoryLimit. The request stays charged for its largest value. */
     public static BsonValue decode(RawCursor value) {
         if (value.valueSize() > RequestMemory.EXEMPT_BYTES) {
-            QueryMemory.current().holdExpansion(ValueSize.decodedBytes(value));
+            QueryMemory.current().holdExpansion(Decoding.announce(Decoding.heapBytes(value)));
         }
         return value.value();
     }
@@ -24,7 +25,7 @@ public final class StoredValues {
     /** Charges the request for a document that will be decoded whole. */
     public static void reserve(RawDocument document) {
         if (document.size() > RequestMemory.EXEMPT_BYTES) {
-            QueryMemory.current().holdExpansion(ValueSize.decodedBytes(document, false));
+            QueryMemory.current().holdExpansion(Decoding.announce(Decoding.heapBytes(document, false)));
         }
     }
 
@@ -33,6 +34,6 @@ public final class StoredValues {
         return container.size() <= RequestMemory.EXEMPT_BYTES
                 ? predicate.getAsBoolean()
                 : RequestMemory.current()
-                        .withDecoded(2 * ValueSize.decodedBytes(container, array), predicate::getAsBoolean);
+                        .withDecoded(2 * Decoding.heapBytes(container, array), predicate::getAsBoolean);
     }
 }

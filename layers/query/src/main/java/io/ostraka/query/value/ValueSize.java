@@ -64,23 +64,6 @@ public final class ValueSize {
         return all;
     }
 
-    /** The heap that a value will occupy once it is decoded. */
-    public static long decodedBytes(RawCursor value) {
-        if (value.isDocument() || value.isArray()) {
-            return decodedBytes(value.document(), value.isArray());
-        }
-        return VALUE_BYTES + VALUE_OVERHEAD + (value.isNumber() ? 0L : OBJECT_OVERHEAD + value.valueSize());
-    }
-
-    /** The heap that a document or array will occupy once it is decoded. */
-    public static long decodedBytes(RawDocument container, boolean array) {
-        long total = (long) VALUE_BYTES + VALUE_OVERHEAD + (array ? OBJECT_OVERHEAD : DOCUMENT_OVERHEAD);
-        for (RawCursor element = container.cursor(); element.next(); ) {
-            total += decodedBytes(element) + (array ? 0 : FIELD_OVERHEAD + element.nameLength());
-        }
-        return total;
-    }
-
     public long bytes() {
         return bytes;
     }

@@ -272,6 +272,8 @@ class OversizedInputTest {
             assertThat(root.run(
                             "{update: 'operands', updates: [{q: {}, u: [{$set: {p: {$literal: " + points + "}}}]}]}"))
                     .containsEntry("nModified", new BsonInt32(1));
+            assertThat(root.run("{update: 'operands', updates: [{q: {}, u: [{$set: {p: " + points + "}}]}]}"))
+                    .containsEntry("n", new BsonInt32(1));
             for (String stage : List.of(
                     "{$replaceWith: {$mergeObjects: ['$$ROOT', '$$new']}}",
                     "{$set: {n: {$size: '$$new.p'}, p: {$cond: [{$isArray: '$$new.p'}, '$$new.p', '$p']}}}")) {
@@ -280,6 +282,8 @@ class OversizedInputTest {
             }
             for (String source : List.of(
                     "1, pipeline: [{$documents: " + points + "}, {$count: 'n'}]",
+                    "'operands', pipeline: [{$match: {_id: 0}}, {$unionWith: {pipeline: [{$documents: " + points
+                            + "}]}}, {$count: 'n'}]",
                     "'operands', pipeline: [{$lookup: {from: 'c', localField: 'p', foreignField: 'k', as: 'j'}},"
                             + " {$match: {j: []}}, {$project: {_id: 0, n: 1}}]")) {
                 assertThat(root.run("{aggregate: " + source + ", cursor: {}}")
@@ -318,6 +322,33 @@ class OversizedInputTest {
             root.run("{drop: 'wide'}");
         }
         SERVERS.assertServing(host);
+    }
+
+    @ParameterizedTest
+    @MethodSource("hosts")
+    @Tag("long")
+    void concurrentRequestsWaitToDecodeALargeArray(String host) throws Exception {
+        try (WireClient root = new WireClient(host, "root");
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            root.run("{insert: 'queued', documents: [{_id: 1, g: {p: " + points(100_000) + "}}]}");
+            for (String stages : List.of(
+                    "{$sort: {g: 1}}, {$project: {_id: 1}}",
+                    "{$project: {n: {$size: {$reverseArray: '$g.p'}}}}",
+                    "{$merge: 'queued'}")) {
+                Callable<RawDocument> send = () -> {
+                    try (WireClient client = new WireClient(host, "root")) {
+                        return client.send(command("{aggregate: 'queued', pipeline: [" + stages + "], cursor: {}"
+                                + (stages.contains("$sort") ? ", collation: {locale: 'en'}}" : "}")));
+                    }
+                };
+                for (Future<RawDocument> reply : threads.invokeAll(Collections.nCopies(6, send))) {
+                    assertThat(code(reply.get()))
+                            .as("%s: %s", stages, reply.get())
+                            .isZero();
+                }
+            }
+            root.run("{drop: 'queued'}");
+        }
     }
 
     @ParameterizedTest
