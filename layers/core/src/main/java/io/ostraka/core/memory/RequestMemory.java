@@ -31,6 +31,7 @@ public final class RequestMemory implements AutoCloseable {
     private final MemoryBudget.Reservation documents;
     private final MemoryBudget.Reservation replies;
     private final QueryMemory query;
+    private final RetainedErrors errors = new RetainedErrors();
     private final MemoryBudget budget;
     private final Clock clock;
     private volatile Runnable interruption = () -> {};
@@ -58,6 +59,10 @@ public final class RequestMemory implements AutoCloseable {
 
     public QueryMemory query() {
         return query;
+    }
+
+    RetainedErrors errors() {
+        return errors;
     }
 
     /** Runs a request with this instance as {@link #current}. */

@@ -2,10 +2,12 @@ package io.ostraka.node.write;
 
 import static io.ostraka.core.error.ErrorCode.DUPLICATE_KEY;
 
+import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.lock.IndexKey;
@@ -34,6 +36,9 @@ import org.bson.BsonValue;
  * thread.
  */
 public final class UniqueCheck implements AutoCloseable {
+    /** The heap that one byte of a key of small subdocuments takes once it is decoded. */
+    private static final long DECODED_KEY_FACTOR = 48;
+
     private record Taken(int index, KeyString key) {}
 
     private final View view;
@@ -161,6 +166,7 @@ public final class UniqueCheck implements AutoCloseable {
     static CommandException duplicate(CollectionEntry collection, IndexEntry index, KeyString key) {
         BsonDocument pattern = index.definition().keyPattern().toBson();
         Collation rules = index.definition().collation();
+        var _ = Decoding.announce(Math.min(DECODED_KEY_FACTOR * key.bytes().length, MemoryBudget.HEAP.capacity()));
         List<BsonValue> values = key.decode(index.definition().descending());
         BsonDocument value = new BsonDocument();
         StringJoiner text = new StringJoiner(", ", "{ ", " }");

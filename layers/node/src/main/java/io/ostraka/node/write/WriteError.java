@@ -1,21 +1,44 @@
 package io.ostraka.node.write;
 
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.memory.RetainedErrors;
+import java.util.List;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 
 /**
- * One entry of {@code writeErrors}.
+ * One entry of {@code writeErrors}. It is kept encoded, because a batch can have 100,000.
  *
- * @param index the statement's place in the request
+ * @param index the statement's position in the request
+ * @param fields {@code {code, …, errmsg}}, with {@code keyPattern} and {@code keyValue} for a duplicate key
  */
-public record WriteError(int index, CommandException error) {
-    /** {@code {index, code, …, errmsg}}, with {@code keyPattern} and {@code keyValue} for a duplicate key. */
-    public BsonDocument toBson() {
-        BsonDocument shown =
-                new BsonDocument("index", new BsonInt32(index)).append("code", new BsonInt32(error.number()));
-        error.extra().forEach(shown::append);
-        return shown.append("errmsg", new BsonString(String.valueOf(error.getMessage())));
+public record WriteError(int index, RawDocument fields, List<String> labels) {
+    public WriteError(int index, CommandException error) {
+        this(index, encode(error), error.labels());
+    }
+
+    private static RawDocument encode(CommandException error) {
+        BsonDocument fields = new BsonDocument("code", new BsonInt32(error.number()));
+        fields.putAll(error.extra());
+        return RetainedErrors.encode(fields.append("errmsg", new BsonString(String.valueOf(error.getMessage()))));
+    }
+
+    public WriteError withIndex(int position) {
+        return new WriteError(position, fields, labels);
+    }
+
+    public CommandException error() {
+        CommandException error = CommandException.fromReply(fields.toBson());
+        for (String label : labels) {
+            error = error.labelled(label);
+        }
+        return error;
+    }
+
+    public RawDocument toDocument() {
+        return new RawBuilder().put("index", index).elements(fields).build();
     }
 }

@@ -86,8 +86,8 @@ class MemberTest {
             assertThat(error.error().code()).isEqualTo(DUPLICATE_KEY);
             assertThat(error.error())
                     .hasMessage("E11000 duplicate key error collection: test.users index: _id_ dup key: { _id: 1.0 }");
-            assertThat(error.toBson().getDocument("keyPattern")).isEqualTo(BsonDocument.parse("{_id: 1}"));
-            assertThat(error.toBson().getDocument("keyValue")).isEqualTo(BsonDocument.parse("{_id: 1.0}"));
+            assertThat(error.toDocument().toBson().getDocument("keyPattern")).isEqualTo(BsonDocument.parse("{_id: 1}"));
+            assertThat(error.toDocument().toBson().getDocument("keyValue")).isEqualTo(BsonDocument.parse("{_id: 1.0}"));
         });
         assertThat(byId(new BsonInt32(3))).isEmpty();
     }

@@ -2,6 +2,7 @@ package io.ostraka.router.write;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.memory.RetainedErrors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -11,11 +12,12 @@ import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.bson.RawBsonDocument;
 
 /** What a batch has done so far, as the client will be told. */
 final class BatchResult {
     private final boolean counts;
-    private final TreeMap<Integer, BsonDocument> errors = new TreeMap<>();
+    private final TreeMap<Integer, RawDocument> errors = new TreeMap<>();
     private final TreeMap<Integer, BsonValue> upserted = new TreeMap<>();
     private final List<BsonValue> concernErrors = new ArrayList<>();
     private final TreeMap<Integer, BsonValue> retried = new TreeMap<>();
@@ -54,14 +56,14 @@ final class BatchResult {
     void error(int index, BsonDocument error) {
         BsonDocument mine = error.clone();
         mine.put("index", new BsonInt32(index));
-        errors.putIfAbsent(index, mine);
+        errors.computeIfAbsent(index, _ -> RetainedErrors.encode(mine));
     }
 
     void error(int index, CommandException error) {
         BsonDocument entry =
                 new BsonDocument("index", new BsonInt32(index)).append("code", new BsonInt32(error.number()));
         error.extra().forEach(entry::putIfAbsent);
-        errors.putIfAbsent(index, entry.append("errmsg", new BsonString(error.getMessage())));
+        error(index, entry.append("errmsg", new BsonString(error.getMessage())));
     }
 
     /** Whether nothing has been done and nothing has failed. */
@@ -84,7 +86,11 @@ final class BatchResult {
             reply.append("upserted", all);
         }
         if (!errors.isEmpty()) {
-            reply.append("writeErrors", new BsonArray(new ArrayList<>(errors.values())));
+            reply.append(
+                    "writeErrors",
+                    new BsonArray(errors.values().stream()
+                            .map(error -> new RawBsonDocument(error.toByteArray()))
+                            .toList()));
         }
         if (!concernErrors.isEmpty()) {
             reply.append("writeConcernError", concernErrors.getFirst());

@@ -354,6 +354,27 @@ class OversizedInputTest {
     @ParameterizedTest
     @MethodSource("hosts")
     @Tag("long")
+    void aBatchReportsEveryErrorAlthoughTheirDetailsDoNotFit(String host) throws IOException {
+        BsonDocument document = BsonDocument.parse("{g: {p: [" + "{a: {b: {}}},".repeat(2_000) + "]}}");
+        try (WireClient root = new WireClient(host, "root")) {
+            root.run("{create: 'invalid', validator: {g: 1}}");
+            BsonArray errors = root.send(command("{insert: 'invalid', ordered: false}")
+                            .append("documents", new BsonArray(Collections.nCopies(280, document))))
+                    .toBson()
+                    .getArray("writeErrors");
+            assertThat(errors.stream()
+                            .map(error -> error.asDocument().getInt32("code").getValue()))
+                    .hasSize(280)
+                    .containsOnly(121);
+            assertThat(errors.getFirst().asDocument().keySet()).contains("errInfo");
+            assertThat(errors.getLast().asDocument().keySet()).doesNotContain("errInfo");
+            root.run("{drop: 'invalid'}");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("hosts")
+    @Tag("long")
     void aBatchOfLargeStatementsIsParsedInParts(String host) throws IOException {
         String update = "[{$set: {n: {$size: [[" + "{a: {b: {}}},".repeat(4_000) + "]]}}}]";
         BsonArray stages = BsonArray.parse(update);

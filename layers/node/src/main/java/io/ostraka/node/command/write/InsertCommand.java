@@ -100,7 +100,7 @@ public final class InsertCommand extends DeclaredCommand<InsertRequest> {
                 inserters.apply(request.bypass()).insert(namespace, documents, request.ordered(), recorded, operation);
         List<WriteError> errors = new ArrayList<>();
         for (WriteError error : outcome.errors()) {
-            errors.add(new WriteError(places.get(error.index()), error.error()));
+            errors.add(error.withIndex(places.get(error.index())));
         }
         RawBuilder reply = new RawBuilder().put("n", outcome.inserted() + retried.size());
         WriteReply.retried(reply, retried);

@@ -24,7 +24,7 @@ final class WriteReply {
         if (!errors.isEmpty()) {
             reply.openArray("writeErrors");
             for (int i = 0; i < errors.size(); i++) {
-                reply.put(Integer.toString(i), RawDocument.of(errors.get(i).toBson()));
+                reply.put(Integer.toString(i), errors.get(i).toDocument());
             }
             reply.close();
         }

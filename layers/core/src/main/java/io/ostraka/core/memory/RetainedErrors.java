@@ -1,0 +1,54 @@
+package io.ostraka.core.memory;
+
+import io.ostraka.core.bson.Decoding;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** Bounds the write errors that one request collects. Each can quote a whole document or validator. Thread-safe. */
+@NullMarked
+public final class RetainedErrors {
+    /** Leaves room in one message for 100,000 shortened errors. */
+    private static final long MAX_ENCODED_BYTES = 30 << 20;
+
+    /** A router decodes a shard's reply. */
+    private static final long MAX_DECODED_BYTES = MemoryBudget.HEAP.capacity() / 2;
+
+    private long encodedBytes;
+    private long decodedBytes;
+
+    RetainedErrors() {}
+
+    /** Encodes an error of this thread's request. Past the limits, it loses its message and the values that it quotes. */
+    public static RawDocument encode(BsonDocument error) {
+        RawDocument whole = RawDocument.of(error);
+        RequestMemory request = RequestMemory.current();
+        if (!request.query().isCharged() || request.errors().tryAdd(whole)) {
+            return whole;
+        }
+        RawBuilder shortened = new RawBuilder();
+        for (RawCursor field = whole.cursor(); field.next(); ) {
+            if (field.nameEquals("errmsg")) {
+                shortened.put("errmsg", "Details omitted: the batch's errors are too large");
+            } else if (!isDetail(field)) {
+                shortened.element(field);
+            }
+        }
+        return shortened.build().compact();
+    }
+
+    private synchronized boolean tryAdd(RawDocument error) {
+        boolean first = encodedBytes == 0;
+        encodedBytes += error.size();
+        for (RawCursor field = error.cursor(); field.next(); ) {
+            decodedBytes += isDetail(field) ? Decoding.heapBytes(field) : 0;
+        }
+        return first || (encodedBytes <= MAX_ENCODED_BYTES && decodedBytes <= MAX_DECODED_BYTES);
+    }
+
+    private static boolean isDetail(RawCursor field) {
+        return field.nameEquals("errInfo") || field.nameEquals("keyPattern") || field.nameEquals("keyValue");
+    }
+}
