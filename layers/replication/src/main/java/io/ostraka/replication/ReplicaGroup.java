@@ -44,6 +44,9 @@ public interface ReplicaGroup extends AutoCloseable {
         return false;
     }
 
+    /** Announces a proposal of this size, so that the pauses of copying a large one cause no election. */
+    default void expect(long bytes) {}
+
     /** Returns the error that stopped replication on this member. It stays stopped until it is restarted. */
     default Optional<Throwable> failure() {
         return Optional.empty();

@@ -15,7 +15,6 @@ import io.ostraka.replication.raft.RaftTransport;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.client.OrderedConnection;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -128,7 +127,7 @@ final class MemberCalls implements RaftTransport {
     private IOException unreachable(CommandException failed) {
         lookUp();
         return ClusterClient.wasRefused(failed)
-                ? new ConnectException(failed.getMessage())
+                ? new RaftTransport.RefusedException(failed)
                 : new IOException(failed.getMessage(), failed);
     }
 

@@ -77,4 +77,9 @@ public final class SwitchingGroup implements ReplicaGroup {
     public boolean isDistant() {
         return current.isDistant();
     }
+
+    @Override
+    public void expect(long bytes) {
+        current.expect(bytes);
+    }
 }

@@ -19,6 +19,7 @@ import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.LaidChanges;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.Proposer;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.storage.Overlay;
@@ -79,6 +80,7 @@ public final class Transaction {
     private final long commitsUpTo;
     private final List<PreparedTransaction> undecided;
     private final ChangeList changes;
+    private final Proposer proposer;
     private final Overlay overlay = new Overlay();
     private final Set<Namespace> locked = new HashSet<>();
     private final Set<Namespace> created = new HashSet<>();
@@ -102,6 +104,7 @@ public final class Transaction {
         commitsUpTo = snapshot.commitsUpTo();
         startedNanos = parts.clock().nanos();
         changes = parts.changes();
+        proposer = parts.proposer();
         activeNanos = startedNanos;
         locks = term.locks().begin();
         if (!isInternal()) {
@@ -256,6 +259,7 @@ public final class Transaction {
         overlay(all.subList(overlaid, all.size()));
         overlaid = all.size();
         changes.checkTransaction(changes.bytes());
+        proposer.expect(changes.bytes());
         reserve(changes.bytes());
     }
 

@@ -56,6 +56,11 @@ public final class Proposer {
         clock.heard(time, true);
     }
 
+    /** See {@link ReplicaGroup#expect}. */
+    public void expect(long bytes) {
+        group.expect(bytes);
+    }
+
     /** Where writes are kept out while files are copied. */
     public WriteGate gate() {
         return gate;

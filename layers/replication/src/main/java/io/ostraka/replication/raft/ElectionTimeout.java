@@ -1,5 +1,6 @@
 package io.ostraka.replication.raft;
 
+import io.ostraka.core.time.Clock;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -10,13 +11,34 @@ import org.jspecify.annotations.NullMarked;
 final class ElectionTimeout {
     private static final long MAX_ADAPTIVE_MILLIS = 10_000;
 
+    private static final long BYTES_PER_MILLI = 32 << 10;
+    private static final long LARGE_WRITE_NANOS = 60_000_000_000L;
+
+    private record LargeWrite(long millis, long untilNanos) {}
+
     private final RaftTimes times;
+    private final Clock clock;
     private final Map<RaftPeerId, LinkDelay> followers = new ConcurrentHashMap<>();
     private volatile long configuredMillis;
     private volatile long fromLeaderMillis;
+    private volatile LargeWrite largeWrite = new LargeWrite(0, 0);
 
-    ElectionTimeout(RaftTimes times) {
+    ElectionTimeout(RaftTimes times, Clock clock) {
         this.times = times;
+        this.clock = clock;
+    }
+
+    /** Extends the adaptive timeout for a minute. While a thread copies a large array, a garbage collection stops all others. */
+    void expect(long bytes) {
+        long millis = bytes / BYTES_PER_MILLI;
+        if (millis > times.electionMin() && millis >= largeWriteMillis()) {
+            largeWrite = new LargeWrite(millis, clock.nanos() + LARGE_WRITE_NANOS);
+        }
+    }
+
+    private long largeWriteMillis() {
+        LargeWrite last = largeWrite;
+        return last.untilNanos() - clock.nanos() > 0 ? last.millis() : 0;
     }
 
     /** Sets a fixed timeout, or with 0 the adaptive one. */
@@ -46,7 +68,7 @@ final class ElectionTimeout {
     }
 
     long millis(LinkDelay link) {
-        return effective(link.toleranceMillis());
+        return effective(link.toleranceMillis() + largeWriteMillis());
     }
 
     private long effective(long adaptive) {

@@ -1,7 +1,6 @@
 package io.ostraka.replication.raft;
 
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.Map;
@@ -128,7 +127,7 @@ final class MemberRpc implements RaftServerRpc {
             open(member).close();
             return false;
         } catch (IOException e) {
-            return e instanceof ConnectException;
+            return e instanceof RaftTransport.RefusedException;
         }
     }
 

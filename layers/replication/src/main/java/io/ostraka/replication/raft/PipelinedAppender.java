@@ -1,7 +1,6 @@
 package io.ostraka.replication.raft;
 
 import java.io.IOException;
-import java.net.ConnectException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -160,7 +159,7 @@ final class PipelinedAppender implements LogAppender {
             }
             return true;
         } catch (IOException | RuntimeException e) {
-            refused = e instanceof ConnectException;
+            refused = e instanceof RaftTransport.RefusedException;
             LOG.debug("No heartbeat reply from {}", follower.getId(), e);
             return false;
         }

@@ -150,7 +150,7 @@ public final class RaftGroup implements ReplicaGroup {
         files = new RaftFiles(directory, settings.state(), retention);
         applier = new EntryApplier(
                 incarnation, settings.state(), configuration, fates, retention, incoming, files, new Observer());
-        election = new ElectionTimeout(settings.times());
+        election = new ElectionTimeout(settings.times(), settings.clock());
         RaftContext context = new RaftContext(
                 settings.transport(),
                 settings.times(),
@@ -292,6 +292,7 @@ public final class RaftGroup implements ReplicaGroup {
                             + "smaller documents at once.",
                     pending.bytes(), settings.limits().proposalBytes()));
         }
+        expect(pending.bytes());
         if (queue.isFull(pending)) {
             return refused(
                     TEMPORARILY_UNAVAILABLE.because("Too many writes are waiting for replication. Retry later."));
@@ -324,6 +325,11 @@ public final class RaftGroup implements ReplicaGroup {
     @Override
     public boolean isDistant() {
         return election.roundTripNanos() >= DISTANT_NANOS;
+    }
+
+    @Override
+    public void expect(long bytes) {
+        election.expect(bytes);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.ostraka.replication.raft;
 
 import java.io.IOException;
-import java.net.ConnectException;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -13,11 +12,20 @@ public interface RaftTransport {
      * Sends a small request and waits for its reply. It does not queue behind a channel's requests.
      *
      * @param address the member's {@code host:port} in the Raft configuration
-     * @throws ConnectException if no process listens there
+     * @throws RaftTransport.RefusedException if no process listens there
      */
     byte[] call(UUID member, String address, byte[] request, long timeoutMillis) throws IOException;
 
     Channel open(UUID member, String address) throws IOException;
+
+    /** The member's host reports that no process listens at its address. */
+    final class RefusedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        public RefusedException(Throwable cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
 
     /** Delivers requests in order, without waiting for earlier replies. Thread-safe. */
     interface Channel extends AutoCloseable {
