@@ -93,9 +93,10 @@ public final class Batch implements AutoCloseable {
     }
 
     /** A memtable inserts neighbors faster. A range deletion makes the order significant. */
-    void sortIndexEntries() {
+    void sortScatteredWrites() {
         if (!deletesRanges) {
             writes.computeIfPresent(Family.INDEX, (_, own) -> sorted(own));
+            writes.computeIfPresent(Family.UNDO, (_, own) -> sorted(own));
         }
     }
 

@@ -21,7 +21,7 @@ final class BatchEncoder {
     private @Nullable Buffers buffers;
 
     WriteBatch encode(Batch batch, Function<Family, ColumnFamilyHandle> handles) throws RocksDBException {
-        batch.sortIndexEntries();
+        batch.sortScatteredWrites();
         WriteBatch encoded = new WriteBatch(Math.toIntExact(batch.sizeBytes()));
         try {
             for (Family family : Family.values()) {
