@@ -9,6 +9,7 @@ import com.mongodb.client.model.Indexes;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
+import java.util.Locale;
 import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,7 @@ class OrphansWithoutIndexTest {
             data.insertMany(IntStream.range(0, 7_000)
                     .mapToObj(k -> new Document("k", k))
                     .toList());
-            admin.run(move.formatted(1 - donor));
+            admin.run(String.format(Locale.ROOT, move, 1 - donor));
             data.dropIndex("k_hashed");
             try (MongoClient shard = MongoClients.create(cluster.shardConnectionString(donor))) {
                 assertThat(new Admin(shard).config("rangeDeletions").find()).hasSize(1);
@@ -37,7 +38,7 @@ class OrphansWithoutIndexTest {
             }
             assertThat(data.deleteMany(new Document()).getDeletedCount()).isEqualTo(7_000);
             data.createIndex(Indexes.hashed("k"));
-            admin.run(move.formatted(donor));
+            admin.run(String.format(Locale.ROOT, move, donor));
             assertThat(data.find()).isEmpty();
         }
     }
