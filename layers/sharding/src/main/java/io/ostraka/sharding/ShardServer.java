@@ -5,6 +5,8 @@ import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 import io.ostraka.command.admin.RefreshCounters;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -17,6 +19,7 @@ import io.ostraka.sharding.loop.ClientLoad;
 import io.ostraka.sharding.mover.MoveLimits;
 import io.ostraka.sharding.mover.Mover;
 import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.protocol.MembershipRequests.CheckOwnershipRequest;
 import io.ostraka.sharding.remote.ReplicaSetProbe;
 import io.ostraka.sharding.reshard.Resharder;
 import io.ostraka.sharding.shard.AbandonedBlocks;
@@ -218,6 +221,25 @@ public final class ShardServer implements AutoCloseable {
         Thread.ofVirtual()
                 .name("address-news")
                 .start(new AddressNews(config, this::identity, member.set()::connectionString, clock, duty));
+    }
+
+    /**
+     * Throws IllegalOperation if this member has missed a placement change. Config servers that have lost their majority too
+     * make the comparison when they are recovered.
+     */
+    public void checkOwnership(Operation operation) {
+        identity().ifPresent(mine -> {
+            try (View view = member.view()) {
+                var _ = config.ask(
+                        new CheckOwnershipRequest(mine.shard(), ShardStateCommands.ownedRanges(view)).toBson(),
+                        operation);
+            } catch (CommandException e) {
+                operation.checkAlive();
+                if (e.code() == ErrorCode.ILLEGAL_OPERATION) {
+                    throw e;
+                }
+            }
+        });
     }
 
     /** Which shard this is, once it has joined a cluster. */

@@ -54,6 +54,9 @@ final class ClusterRole {
         ClusterRole role = new ClusterRole();
         config.ifPresent(parts -> role.lead(shard.member(), shard.clock(), parts));
         role.serve(shard);
+        if (config.isEmpty()) {
+            shard.member().set().checkRecoveryWith(operation -> role.shard.get().checkOwnership(operation));
+        }
         return role;
     }
 

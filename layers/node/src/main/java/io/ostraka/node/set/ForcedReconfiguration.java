@@ -59,6 +59,13 @@ final class ForcedReconfiguration {
         this.wanted = SetChanges.checked(present.config(), wanted, true);
     }
 
+    /** Starts the new group if a crash prevented that. Without it, the term stays low and nothing stops the lost members. */
+    static void resume(ReplicaSet set, Operation operation) {
+        if (set.group().isAlone() && !set.superseded().all().isEmpty()) {
+            set.known().ifPresent(known -> set.changes().grow(known.config().term(), operation));
+        }
+    }
+
     BsonDocument run() {
         List<UUID> voters = raft.members().stream()
                 .filter(RaftMember::votes)
@@ -245,7 +252,9 @@ final class ForcedReconfiguration {
                         KnownSet.alone(
                                 next.config()
                                         .withMembers(List.of(next.member(self).orElseThrow()))
-                                        .with(next.config().version() - 1, set.term()),
+                                        .with(
+                                                next.config().version() - 1,
+                                                next.config().term()),
                                 self),
                         own);
         MajorityLossRecovery.finish(set, own);

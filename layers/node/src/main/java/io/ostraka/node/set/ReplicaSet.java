@@ -91,7 +91,8 @@ public final class ReplicaSet {
     private final StandaloneMode standalone;
     private final SupersededGroups superseded;
     private final DamagedMember damaged;
-    private volatile Optional<Consumer<Operation>> recoveryCheck = Optional.empty();
+    private volatile Consumer<Operation> recoveryCheck = _ -> {};
+    private volatile boolean ofConfigServers;
     private final FormatVersion format = new FormatVersion(this);
     private final HandOver handOver = new HandOver(this);
     private final AtomicInteger maintained = new AtomicInteger();
@@ -193,7 +194,9 @@ public final class ReplicaSet {
     /** Called once, when writing is possible and before anything else. */
     public void writeWith(AtomicWrite atomic) {
         write = atomic;
-        MajorityLossRecovery.finish(this, Operation.ofProcess("recovery", "admin", Deadline.never(parts.clock())));
+        Operation operation = Operation.ofProcess("recovery", "admin", Deadline.never(parts.clock()));
+        MajorityLossRecovery.finish(this, operation);
+        ForcedReconfiguration.resume(this, operation);
     }
 
     public SetIdentity identity() {
@@ -418,15 +421,21 @@ public final class ReplicaSet {
 
     /** Makes this a config server. The check can reject its recovery from a lost majority. */
     public void serveConfig(Consumer<Operation> check) {
-        recoveryCheck = Optional.of(check);
+        ofConfigServers = true;
+        checkRecoveryWith(check);
+    }
+
+    /** Sets a check that can reject this member's recovery from a lost majority. */
+    public void checkRecoveryWith(Consumer<Operation> check) {
+        recoveryCheck = check;
     }
 
     public boolean isOfConfigServers() {
-        return recoveryCheck.isPresent();
+        return ofConfigServers;
     }
 
     void checkRecovery(Operation operation) {
-        recoveryCheck.ifPresent(check -> check.accept(operation));
+        recoveryCheck.accept(operation);
     }
 
     /** Follows the stored configuration. Called about once a second, unless files are locked. */

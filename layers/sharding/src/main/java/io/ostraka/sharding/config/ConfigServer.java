@@ -332,7 +332,8 @@ public final class ConfigServer implements AutoCloseable {
         AddShardCommand adding = new AddShardCommand(services, () -> clusterId, parts.connectionString());
         all.add(adding);
         all.addAll(new DrainCommands(services, new ShardDrainer(services, moves, balancer), adding, transitions).all());
-        return all;
+        all.add(RejoinCheck.command(services.catalog()));
+        return ClusterIdReporter.around(all, () -> clusterId);
     }
 
     /** Stops; what runs stays stored for the next leader. */

@@ -78,6 +78,21 @@ public final class MembershipRequests {
         }
     }
 
+    /** Fails with IllegalOperation unless the checksums of a shard's owned ranges match the catalog. */
+    public record CheckOwnershipRequest(ShardId shard, BsonDocument ownedRanges) {
+        public static final String NAME = "_configsvrCheckOwnership";
+
+        public static CheckOwnershipRequest parse(Fields fields) {
+            return new CheckOwnershipRequest(
+                    new ShardId(fields.ownString()),
+                    fields.requiredValue("ownedRanges").asDocument());
+        }
+
+        public BsonDocument toBson() {
+            return new BsonDocument(NAME, new BsonString(shard.name())).append("ownedRanges", ownedRanges);
+        }
+    }
+
     /** Confirms that the receiver is still the config server primary. */
     public record ConfirmRequest() {
         public static final String NAME = "_configsvrConfirm";

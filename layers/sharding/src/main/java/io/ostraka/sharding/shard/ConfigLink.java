@@ -2,6 +2,8 @@ package io.ostraka.sharding.shard;
 
 import static io.ostraka.core.error.ErrorCode.SHARDING_STATE_NOT_INITIALIZED;
 
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
+import org.bson.BsonObjectId;
 import org.bson.BsonTimestamp;
 
 /** A shard's way to the config servers. */
@@ -21,6 +24,7 @@ public final class ConfigLink {
 
     private final ShardClients config;
     private final ClusterTimeSource time;
+    private final Supplier<Optional<ShardIdentity>> identity;
     private volatile BsonTimestamp lastHeard;
     /** Whether what this member knew when it began to lead is not less than what the one before it had heard. */
     private volatile boolean confirmed;
@@ -33,6 +37,7 @@ public final class ConfigLink {
      */
     public ConfigLink(ClusterClient client, ClusterTimeSource time, Supplier<Optional<ShardIdentity>> identity) {
         this.time = time;
+        this.identity = identity;
         config = new ShardClients(client, ignored -> hosts(identity));
     }
 
@@ -63,11 +68,28 @@ public final class ConfigLink {
             BsonDocument unused = heard(new ConfirmRequest().toBson(), deadline);
             confirmed = true;
         }
-        return heard(command, deadline);
+        try {
+            return heard(command, deadline);
+        } catch (CommandException e) {
+            if (e.code() == ErrorCode.NO_SUCH_KEY) {
+                // This error aborts a migration, but carries no cluster ID.
+                var _ = heard(new ConfirmRequest().toBson(), deadline);
+            }
+            throw e;
+        }
     }
 
     private BsonDocument heard(BsonDocument command, Deadline deadline) {
         BsonDocument reply = config.call(ShardId.CONFIG, command, deadline);
+        // Earlier releases report no cluster ID.
+        if (reply.get("clusterId") instanceof BsonObjectId reported
+                && identity.get()
+                        .filter(mine -> !mine.clusterId().equals(reported.getValue()))
+                        .isPresent()) {
+            throw ErrorCode.HOST_UNREACHABLE.because(
+                    "The config servers at %s belong to another cluster than this shard. Start them on their original data, or restore a backup.",
+                    String.join(",", hosts(identity)));
+        }
         if (reply.isTimestamp("operationTime")) {
             lastHeard = reply.getTimestamp("operationTime");
             time.configHeard(lastHeard);

@@ -148,7 +148,7 @@ public final class ShardStateCommands {
     }
 
     /** Maps each tracked collection's UUID to the checksum of its owned ranges, or to null while they are changing. */
-    private static BsonDocument ownedRanges(View view) {
+    public static BsonDocument ownedRanges(View view) {
         BsonDocument checksums = new BsonDocument();
         for (CollectionEntry entry : view.catalog().all()) {
             entry.ownership()

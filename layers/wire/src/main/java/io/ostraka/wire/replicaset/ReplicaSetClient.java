@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -51,6 +52,14 @@ public final class ReplicaSetClient {
     public static List<String> hostsOf(String connectionString) {
         return List.of(
                 connectionString.substring(connectionString.indexOf('/') + 1).split(","));
+    }
+
+    /** Returns the members in a {@code hello} reply. Those with priority 0 serve reads, and can be the only survivors. */
+    public static List<String> membersIn(BsonDocument hello) {
+        return Stream.of("hosts", "passives")
+                .flatMap(field -> hello.getArray(field, new BsonArray()).stream())
+                .map(host -> host.asString().getValue())
+                .toList();
     }
 
     public String connectionString() {
@@ -255,9 +264,7 @@ public final class ReplicaSetClient {
     public void discover(Operation operation) {
         for (String member : primaryFirst()) {
             BsonDocument reply = ReplicaSetTopology.hello(client, member, DISCOVERY_TIMEOUT_MILLIS, operation);
-            List<String> members = reply.getArray("hosts", new BsonArray()).stream()
-                    .map(host -> host.asString().getValue())
-                    .toList();
+            List<String> members = membersIn(reply);
             String setName = reply.getString("setName", new BsonString("")).getValue();
             if (!members.isEmpty() && (name.isEmpty() || name.equals(setName))) {
                 name = setName;

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -187,6 +188,52 @@ class ClusterIdentityTest {
         assertThatThrownBy(() -> addShard(stale, "")).hasMessageContaining("placement change of d.c");
         addShard(stale, ", force: true");
         assertThat(data(client).countDocuments()).isEqualTo(100);
+    }
+
+    private static void forceAlone(Node survivor) {
+        MemberReplacementTest.force(survivor, List.of(survivor));
+    }
+
+    @Test
+    @Tag("long")
+    void aClusterFollowsSurvivorsThatHadPriorityZero() {
+        start(2, 2);
+        new Admin(client).run("{shardCollection: 'd.c', key: {_id: 1}}");
+        config.getFirst().close();
+        shard.getFirst().close();
+        forceAlone(shard.getLast());
+        forceAlone(config.getLast());
+        assertThat(data(client).countDocuments()).isEqualTo(100);
+        Awaiting.await(() -> shardHosts().equals("rs/" + shard.getLast().address()));
+    }
+
+    @Test
+    @Tag("long")
+    void aSurvivorThatMissedAPlacementChangeCannotForceItsConfiguration() {
+        start(1, 3);
+        shard.getLast().close();
+        new Admin(client).run("{shardCollection: 'd.c', key: {_id: 1}}");
+        shard.forEach(Node::close);
+        try (Node stale = members.restart(shard.getLast())) {
+            assertThatThrownBy(() -> forceAlone(stale)).hasMessageContaining("placement change of d.c");
+        }
+        forceAlone(members.restart(shard.get(1)));
+        assertThat(data(client).countDocuments()).isEqualTo(100);
+    }
+
+    @Test
+    void aShardIgnoresEmptiedConfigServers() throws IOException {
+        start(1, 1);
+        new Admin(client).run("{shardCollection: 'd.c', key: {_id: 1}}");
+        config.getFirst().close();
+        Directories.delete(config.getFirst().directory());
+        Node empty = members.restart(config.getFirst());
+        empty.admin().run("{replSetInitiate: {}}");
+        startRouter(empty);
+        new Admin(client).run("{listShards: 1}");
+        assertThatThrownBy(() ->
+                        members.restart(shard.getFirst()).admin().run("{getShardVersion: 'd.c', fullMetadata: true}"))
+                .hasMessageContaining("belong to another cluster");
     }
 
     @Test

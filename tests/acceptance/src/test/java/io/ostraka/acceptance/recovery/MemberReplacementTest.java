@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,7 +50,7 @@ class MemberReplacementTest {
         return nodes;
     }
 
-    private static Document force(Node on, List<Node> wanted) {
+    static Document force(Node on, List<Node> wanted) {
         Document config =
                 ReplicaSets.config(1, wanted.stream().map(Node::address).toArray(String[]::new));
         return on.admin()
@@ -111,6 +112,20 @@ class MemberReplacementTest {
         newest.close();
         assertThatThrownBy(() -> data(members.restart(returned).client()).countDocuments())
                 .isInstanceOf(MongoException.class);
+    }
+
+    @Test
+    @Tag("long")
+    void aSurvivorThatStoppedBeforeCreatingItsLogStillStopsLostMembers() throws IOException {
+        List<Node> nodes = start(2);
+        Node survivor = nodes.getLast();
+        nodes.getFirst().close();
+        force(survivor, List.of(survivor));
+        survivor.close();
+        Directories.delete(survivor.directory().resolve("raft"));
+        assertThat(data(members.restart(survivor).client()).countDocuments()).isEqualTo(100);
+        Node returned = members.restart(nodes.getFirst());
+        Awaiting.await(() -> Files.exists(returned.directory().resolve("raft/superseded")));
     }
 
     @Test

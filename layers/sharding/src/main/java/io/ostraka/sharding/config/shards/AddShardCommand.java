@@ -24,16 +24,15 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.shards.ShardBinding.Authority;
 import io.ostraka.sharding.protocol.MembershipRequests.JoinRequest;
 import io.ostraka.sharding.protocol.Replies.JoinReply;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
-import org.bson.BsonValue;
 import org.bson.types.ObjectId;
 
 /**
@@ -108,10 +107,7 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
             throw OPERATION_FAILED.because(
                     "%s is a member of replica set '%s', not of '%s'", request.hosts.getFirst(), set, request.set);
         }
-        List<String> hosts = new ArrayList<>();
-        for (BsonValue host : hello.getArray("hosts", new BsonArray())) {
-            hosts.add(host.asString().getValue());
-        }
+        List<String> hosts = ReplicaSetClient.membersIn(hello);
         for (String named : request.hosts) {
             if (!hosts.contains(named) && !isOf(set, named, operation)) {
                 throw OPERATION_FAILED.because(

@@ -1,5 +1,8 @@
 package io.ostraka.sharding.config.shards;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -11,6 +14,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.protocol.MembershipRequests.CheckOwnershipRequest;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.Map;
@@ -26,11 +30,12 @@ public final class RejoinCheck {
 
     private RejoinCheck() {}
 
-    /** Throws IllegalOperation if a shard is ahead of the catalog, or cannot be asked. */
+    /** Throws IllegalOperation if a shard is ahead of or behind the catalog, or cannot be asked. */
     public static void run(ClusterCatalog catalog, ClusterClient client, Operation operation) {
         for (ShardRow shard : catalog.shards()) {
             if (!shard.id().equals(ShardId.CONFIG)) {
-                versions(shard, client, operation).forEach((namespace, version) -> {
+                BsonDocument state = state(shard, client, operation);
+                state.getDocument("versions", new BsonDocument()).forEach((namespace, version) -> {
                     if (catalog.table(Namespace.parse(namespace))
                             .filter(table -> covers(table, version.asDocument()))
                             .isEmpty()) {
@@ -39,12 +44,27 @@ public final class RejoinCheck {
                                 shard.id(), namespace);
                     }
                 });
+                checkShard(catalog, shard.id(), state, "add force: true to rejoinCluster");
             }
         }
     }
 
     /** Throws IllegalOperation if a {@code shardingState} reply shows other owned ranges than the catalog. */
     static void checkShard(ClusterCatalog catalog, ShardId shard, BsonDocument state) {
+        checkShard(catalog, shard, state, "add force: true to addShard");
+    }
+
+    /** Returns the command with which a shard's survivor checks itself before a forced reconfiguration. */
+    public static Command<?> command(ClusterCatalog catalog) {
+        return CommandSpec.internal(
+                        CheckOwnershipRequest.NAME, CommandRequirements.Kind.CONTROL, CheckOwnershipRequest::parse)
+                .handle((request, _) -> {
+                    checkShard(catalog, request.shard(), request.toBson(), "accept the loss by recovering from a copy");
+                    return new BsonDocument();
+                });
+    }
+
+    private static void checkShard(ClusterCatalog catalog, ShardId shard, BsonDocument state, String override) {
         if (!(state.get("ownedRanges") instanceof BsonDocument checksums)) {
             return; // An earlier release does not report them.
         }
@@ -55,8 +75,8 @@ public final class RejoinCheck {
                             .filter(table -> table.rangesOf(shard).checksum() != reported.getValue())
                             .isPresent()) {
                 throw ErrorCode.ILLEGAL_OPERATION.because(
-                        "Cannot replace shard '%s': this copy missed a migration or other placement change of %s, so documents may be lost. Recover from a more recent member, or add force: true to addShard; see docs/operations/recovery.md.",
-                        shard, collection.namespace());
+                        "Cannot use shard '%s': its member missed a migration or other placement change of %s, so documents may be lost. Recover from a more recent member, or %s; see docs/operations/recovery.md.",
+                        shard, collection.namespace(), override);
             }
         }
     }
@@ -70,7 +90,7 @@ public final class RejoinCheck {
                                 <= table.highest().major());
     }
 
-    private static BsonDocument versions(ShardRow shard, ClusterClient client, Operation operation) {
+    private static BsonDocument state(ShardRow shard, ClusterClient client, Operation operation) {
         try {
             return new ReplicaSetClient(client, shard.connectionString())
                     .run(
@@ -82,8 +102,7 @@ public final class RejoinCheck {
                                     "shardingState",
                                     "admin",
                                     operation.deadline().atMost(TIMEOUT_MILLIS)))
-                    .toBson()
-                    .getDocument("versions", new BsonDocument());
+                    .toBson();
         } catch (CommandException e) {
             throw ErrorCode.ILLEGAL_OPERATION.because(
                     "Cannot compare this config server's metadata with shard '%s': %s. Start the shard, or add force: true to rejoinCluster.",
