@@ -128,6 +128,7 @@ public final class ReplicaSet {
             throw new FolderRefused("The directory " + parts.folder() + " belongs to replica set " + name.get()
                     + ". Start it with --replSet " + name.get() + ".");
         }
+        RestoredName.check(parts);
         MajorityLossRecovery.runIfRequested(parts.folder(), parts.machine(), parts.engine());
         MemberCalls calls = new MemberCalls(
                 maintenance ? ReplicaSet::disconnected : parts.opening().client(), parts.clock());

@@ -2,6 +2,7 @@ package io.ostraka.acceptance.backup;
 
 import static io.ostraka.acceptance.support.Templates.format;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
@@ -268,6 +269,10 @@ class PointInTimeTest {
                                             .map(name ->
                                                     "--host=" + name + "=127.0.0.1:" + (port + sets.indexOf(name))))
                             .toArray());
+                    String other = set.equals("east") ? "shard0" : "east";
+                    assertThatThrownBy(() -> InProcess.start(
+                                    MemberProcess.Kind.SHARD, host.resolve(set), other, 0, resources, 0))
+                            .hasMessageContaining("was restored for replica set " + set);
                     members.add(InProcess.start(
                             members.isEmpty() ? MemberProcess.Kind.CONFIG : MemberProcess.Kind.SHARD,
                             host.resolve(set),

@@ -4,7 +4,9 @@ import io.ostraka.backup.archive.BackupException;
 import io.ostraka.backup.archive.Manifest;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.member.OfflineMember;
+import io.ostraka.node.set.RestoredName;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.shard.ShardIdentity;
@@ -76,6 +78,11 @@ final class NewAddresses {
         if (!manifest.isSharded()) {
             return;
         }
+        List<String> names =
+                manifest.parts().stream().map(Manifest.Part::replicaSet).toList();
+        member.write(
+                Catalog.SET_CONFIG,
+                write -> write.put(Catalog.SET_CONFIG, RestoredName.document(part.replicaSet(), names)));
         member.write(
                 VERSIONS,
                 write -> StoredRows.get(write.view(), VERSIONS, ShardIdentity.ID)
