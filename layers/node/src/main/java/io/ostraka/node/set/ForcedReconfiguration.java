@@ -74,7 +74,8 @@ final class ForcedReconfiguration {
         if (!voters.equals(List.of(set.parts().self()))
                 || set.group().leadership().isEmpty()) {
             probe();
-            if (2 * voters.stream().filter(running::containsKey).count() <= voters.size()) {
+            if (2 * voters.stream().filter(running::containsKey).count() <= voters.size()
+                    || running.values().stream().noneMatch(this::canBePrimary)) {
                 return recover();
             }
             announceAddresses();
@@ -85,6 +86,14 @@ final class ForcedReconfiguration {
         }
         set.changes().reconfigureOnPrimary(wanted, true, operation);
         return new BsonDocument();
+    }
+
+    /** A majority whose members all have priority 0 never elects a primary. */
+    private boolean canBePrimary(MemberProbe member) {
+        return member.state() == MemberState.PRIMARY
+                || present.member(member.id())
+                        .map(SetConfig.Member::isElectable)
+                        .orElse(true);
     }
 
     private boolean isSelf(MemberProbe member) {

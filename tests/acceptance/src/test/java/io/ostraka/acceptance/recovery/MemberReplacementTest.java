@@ -129,6 +129,22 @@ class MemberReplacementTest {
     }
 
     @Test
+    @Tag("long")
+    void aMajorityWithPriorityZeroCanForceAConfiguration() {
+        List<Node> nodes = start(3);
+        nodes.getFirst().close();
+        Document config =
+                ReplicaSets.config(1, nodes.get(1).address(), nodes.get(2).address());
+        config.getList("members", Document.class).getLast().put("priority", 1);
+        nodes.get(1).admin().run(new Document("replSetReconfig", config).append("force", true));
+        try (MongoClient client =
+                MongoClients.create("mongodb://" + nodes.get(1).address() + "/?replicaSet=rs")) {
+            data(client).withWriteConcern(new WriteConcern(2)).insertMany(documents(100, 110, 10));
+            assertThat(data(client).countDocuments()).isEqualTo(110);
+        }
+    }
+
+    @Test
     void aWholeClusterMovesToNewAddresses() {
         List<Node> config = members.replicaSet(Kind.CONFIG, root.resolve("config"), 2);
         List<Node> shard = members.replicaSet(Kind.SHARD, root.resolve("shard"), 3);
