@@ -602,8 +602,7 @@ public final class ReplicaSet {
     /** Why this member takes no writes now, and who does. */
     public CommandException notPrimary() {
         if (standalone.isMaintenance()) {
-            return ErrorCode.ILLEGAL_OPERATION.because(
-                    "This member is read-only without --replSet, because it would diverge from the others. To write to a copy, see docs/operations/recovery.md.");
+            return ErrorCode.OPERATION_FAILED.because("This member is read-only without --replSet, because it would diverge from the others. To write to a copy, see docs/operations/recovery.md.");
         }
         if (standalone.awaitsInitiate() || state() == MemberState.STARTUP) {
             return NOT_WRITABLE_PRIMARY.because("not primary: %s", HOW_TO_BEGIN);
