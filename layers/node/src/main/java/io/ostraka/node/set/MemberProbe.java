@@ -2,13 +2,21 @@ package io.ostraka.node.set;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.replication.raft.RaftGroup;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
 import org.bson.BsonString;
+import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
 /** What the process at an address reported in {@link ReplicaSet#about}. */
@@ -33,6 +41,50 @@ record MemberProbe(String host, BsonDocument status) {
             operation.checkAlive();
             return Optional.empty();
         }
+    }
+
+    /** Returns the status that this member reports. */
+    static BsonDocument describe(ReplicaSet set) {
+        ReplicaSet.Parts parts = set.parts();
+        BsonTimestamp time = new BsonTimestamp(parts.views().time());
+        MemberState state = set.state();
+        BsonDocument about = new BsonDocument("set", new BsonString(parts.name()))
+                .append("id", new BsonString(parts.self().toString()))
+                .append("state", new BsonInt32(state.number()))
+                .append("free", BsonBoolean.valueOf(set.isFree()))
+                .append(
+                        "incarnation",
+                        new BsonString(set.raft()
+                                .map(raft -> raft.incarnation().toString())
+                                .orElse("")))
+                .append(
+                        "frozen",
+                        BsonBoolean.valueOf(set.raft().map(RaftGroup::isFrozen).orElse(false)))
+                .append(
+                        "settled",
+                        BsonBoolean.valueOf(set.raft().map(RaftGroup::isSettled).orElse(false)))
+                .append(FormatVersion.SUPPORTED_FIELD, new BsonInt32(DataFormat.LATEST))
+                .append(
+                        MemberDisks.FULL_FIELD,
+                        BsonBoolean.valueOf(parts.reserve().wasReached()))
+                .append(SetIdentity.PROCESS_FIELD, set.identity().process())
+                .append("uptime", new BsonInt64(set.uptimeSeconds()))
+                .append("ts", time)
+                .append("t", new BsonInt64(parts.views().term()))
+                .append("date", new BsonDateTime(Integer.toUnsignedLong(time.getTime()) * 1000));
+        set.elected().ifPresent(at -> about.append("elected", at));
+        set.raft()
+                .filter(raft -> !raft.hasEnded())
+                .map(RaftGroup::logEnd)
+                .ifPresent(end -> about.append(
+                        LOG_END, new BsonArray(List.of(new BsonInt64(end.term()), new BsonInt64(end.index())))));
+        set.known()
+                .ifPresent(known -> about.append(
+                        MEMBERS,
+                        new BsonArray(known.ids().values().stream()
+                                .map(id -> new BsonString(id.toString()))
+                                .toList())));
+        return about;
     }
 
     private String text(String field) {

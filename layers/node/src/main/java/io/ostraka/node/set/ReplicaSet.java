@@ -7,7 +7,6 @@ import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Deadline;
@@ -44,14 +43,9 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
-import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
-import org.bson.BsonInt32;
-import org.bson.BsonInt64;
-import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 
 /** The set of one member: its group, its configuration, and what it knows of the others. Safe for many threads. */
@@ -455,43 +449,7 @@ public final class ReplicaSet {
         if (expected.isPresent() && !expected.get().equals(parts.self())) {
             changes.countedByASet();
         }
-        BsonTimestamp time = new BsonTimestamp(parts.views().time());
-        MemberState state = state();
-        BsonDocument about = new BsonDocument("set", new BsonString(parts.name()))
-                .append("id", new BsonString(parts.self().toString()))
-                .append("state", new BsonInt32(state.number()))
-                .append("free", BsonBoolean.valueOf(isFree()))
-                .append(
-                        "incarnation",
-                        new BsonString(raft().map(raft -> raft.incarnation().toString())
-                                .orElse("")))
-                .append(
-                        "frozen",
-                        BsonBoolean.valueOf(raft().map(RaftGroup::isFrozen).orElse(false)))
-                .append(
-                        "settled",
-                        BsonBoolean.valueOf(raft().map(RaftGroup::isSettled).orElse(false)))
-                .append(FormatVersion.SUPPORTED_FIELD, new BsonInt32(DataFormat.LATEST))
-                .append(
-                        MemberDisks.FULL_FIELD,
-                        BsonBoolean.valueOf(parts.reserve().wasReached()))
-                .append(SetIdentity.PROCESS_FIELD, identity.process())
-                .append("uptime", new BsonInt64(uptimeSeconds()))
-                .append("ts", time)
-                .append("t", new BsonInt64(parts.views().term()))
-                .append("date", new BsonDateTime(Integer.toUnsignedLong(time.getTime()) * 1000));
-        elected().ifPresent(at -> about.append("elected", at));
-        raft().filter(raft -> !raft.hasEnded())
-                .map(RaftGroup::logEnd)
-                .ifPresent(end -> about.append(
-                        MemberProbe.LOG_END,
-                        new BsonArray(List.of(new BsonInt64(end.term()), new BsonInt64(end.index())))));
-        known().ifPresent(known -> about.append(
-                MemberProbe.MEMBERS,
-                new BsonArray(known.ids().values().stream()
-                        .map(id -> new BsonString(id.toString()))
-                        .toList())));
-        return about;
+        return MemberProbe.describe(this);
     }
 
     /** What another member tells about itself; empty if it does not answer in time. */
@@ -602,7 +560,8 @@ public final class ReplicaSet {
     /** Why this member takes no writes now, and who does. */
     public CommandException notPrimary() {
         if (standalone.isMaintenance()) {
-            return ErrorCode.OPERATION_FAILED.because("This member is read-only without --replSet, because it would diverge from the others. To write to a copy, see docs/operations/recovery.md.");
+            return ErrorCode.OPERATION_FAILED.because(
+                    "This member is read-only without --replSet, because it would diverge from the others. To write to a copy, see docs/operations/recovery.md.");
         }
         if (standalone.awaitsInitiate() || state() == MemberState.STARTUP) {
             return NOT_WRITABLE_PRIMARY.because("not primary: %s", HOW_TO_BEGIN);

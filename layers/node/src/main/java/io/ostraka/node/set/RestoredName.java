@@ -5,6 +5,7 @@ import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
 import io.ostraka.storage.directory.FolderRefused;
 import java.util.List;
+import java.util.Locale;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -37,12 +38,12 @@ public final class RestoredName {
                     .map(found -> found.document().toBson())
                     .filter(stored -> stored.getArray("others").contains(new BsonString(parts.name())))
                     .ifPresent(stored -> {
-                        throw new FolderRefused(
-                                "The directory %s was restored for replica set %s, not %s. Check --dbpath."
-                                        .formatted(
-                                                parts.folder(),
-                                                stored.getString("name").getValue(),
-                                                parts.name()));
+                        throw new FolderRefused(String.format(
+                                Locale.ROOT,
+                                "The directory %s was restored for replica set %s, not %s. Check --dbpath.",
+                                parts.folder(),
+                                stored.getString("name").getValue(),
+                                parts.name()));
                     });
         }
     }
