@@ -31,12 +31,14 @@ public final class DecodeSlots {
     private final Map<Long, SizeClass> bySlotCount = new HashMap<>();
     private final long classBytes;
     private final long maxBytes;
+    private final MemoryBudget budget;
     private final Clock clock;
 
     public DecodeSlots(MemoryBudget budget, Clock clock) {
         // A join holds its values about three times in the operators' share.
         classBytes = budget.limit(MemoryBudget.Use.OPERATORS) / 3;
         maxBytes = budget.capacity() * 3 / 2;
+        this.budget = budget;
         this.clock = clock;
     }
 
@@ -96,6 +98,11 @@ public final class DecodeSlots {
 
         boolean covers(long bytes) {
             return slotCount(bytes) >= count && !isExpired();
+        }
+
+        /** Whether a join of this size fits beside the running operators, including this slot's holder. */
+        boolean leavesRoomFor(long bytes) {
+            return budget.reserved(MemoryBudget.Use.OPERATORS) + bytes <= classBytes;
         }
 
         private boolean isExpired() {

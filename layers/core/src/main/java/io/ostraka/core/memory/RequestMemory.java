@@ -94,9 +94,10 @@ public final class RequestMemory implements AutoCloseable {
         }
     }
 
-    /** Lets the next request decode, unless this one is still charged for its values, as a join is. */
+    /** Lets the next request decode, unless this one is still charged for its values, as a join is, and memory is short. */
     public void yieldDecodeSlot() {
-        if (slot != null && query.expandedBytes() < slotBytes) {
+        DecodeSlots.Slot held = slot;
+        if (held != null && (query.expandedBytes() < slotBytes || held.leavesRoomFor(slotBytes))) {
             releaseSlot();
         }
     }

@@ -78,6 +78,22 @@ class DecodeSlotsTest {
     }
 
     @Test
+    void aJoinReleasesItsSlotWhileAnotherFits() {
+        assertThat(waitsToDecode(first, LARGE / 2)).isFalse();
+        first.query().holdExpansion(3 << 20);
+        first.yieldDecodeSlot();
+        assertThat(waitsToDecode(second, LARGE / 2)).isFalse();
+    }
+
+    @Test
+    void aJoinKeepsItsSlotWhenMemoryIsShort() {
+        assertThat(waitsToDecode(first, LARGE)).isFalse();
+        first.query().holdExpansion(6 << 20);
+        first.yieldDecodeSlot();
+        assertThat(waitsToDecode(second, LARGE)).isTrue();
+    }
+
+    @Test
     void aKilledRequestLeavesTheQueue() {
         assertThat(waitsToDecode(first, LARGE)).isFalse();
         second.query().interruptWith(() -> {
