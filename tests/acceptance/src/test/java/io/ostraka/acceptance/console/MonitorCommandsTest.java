@@ -202,6 +202,7 @@ class MonitorCommandsTest {
                         Path.of("../../layers/console/src/main/resources/io/ostraka/console/metrics.tsv"))
                 .stream()
                 .skip(1)
+                .filter(line -> !line.startsWith("raft_")) // These replica sets have one member. See AutomationTest.
                 .map(line -> "ostraka_" + line.split("\t", -1)[0]);
         Stream<String> alerted = Pattern.compile("ostraka_\\w+")
                 .matcher(Files.readString(Path.of("../../packaging/prometheus/alerts.yml")))

@@ -8,7 +8,10 @@ import com.mongodb.WriteConcern;
 import io.ostraka.acceptance.recovery.LocalMembers.Node;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.ChildProcess;
 import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -73,6 +76,30 @@ class AutomationTest {
             assertThat(data(alone.client()).countDocuments()).isEqualTo(2);
             assertThatThrownBy(() -> data(alone.client()).insertOne(new Document()))
                     .hasMessageContaining("read-only");
+        }
+    }
+
+    @Test
+    void theMetricsOfRatisAreExported() throws Exception {
+        int port = ChildProcess.freePorts(1);
+        try (LocalMembers members = new LocalMembers();
+                Mongod server = new Mongod(root.resolve("a"), "--replSet", "rs", "--http-port", Integer.toString(port))
+                        .start()) {
+            ReplicaSets.initiate(
+                    server.client(),
+                    server.address(),
+                    members.start(root.resolve("b")).address());
+            // The process registers itself after it has opened the HTTP port.
+            Awaiting.await(() -> Files.exists(root.resolve("a/ostraka.pid")));
+            try (var page =
+                    URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
+                assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8))
+                        .contains(
+                                "ostraka_raft_election_timeout_seconds{",
+                                "ostraka_raft_events_total{",
+                                "ostraka_raft_state{",
+                                "ostraka_raft_seconds_total{metric=\"log_worker_syncTime\"");
+            }
         }
     }
 }
