@@ -2,6 +2,8 @@ package io.ostraka.replication.raft;
 
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.file.Durable;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.replication.ReplicatedState;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -15,10 +17,14 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChu
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Syncs, reuses and cleans up the files of a checkpoint being received, which Ratis does not. Thread-safe. */
 @NullMarked
 final class IncomingCheckpoint {
+    private static final Logger LOG = LoggerFactory.getLogger(IncomingCheckpoint.class);
+
     /** A table ends with its properties, which include a unique ID. */
     private static final int IDENTITY_BYTES = 64 << 10;
 
@@ -28,7 +34,13 @@ final class IncomingCheckpoint {
     /** Links to the complete tables of unfinished transfers, named by their identity. */
     private final Path received;
 
-    IncomingCheckpoint(Path group) {
+    private final ReplicatedState state;
+
+    /** Lets a verification that outlasts its request continue with the next one. */
+    private final Set<Path> verified = new HashSet<>();
+
+    IncomingCheckpoint(Path group, ReplicatedState state) {
+        this.state = state;
         this.group = group;
         staging = group.resolve("tmp");
         received = staging.resolve("received");
@@ -56,7 +68,8 @@ final class IncomingCheckpoint {
         Set<Path> obsolete = new HashSet<>(Directories.list(received, ".*"));
         for (FileChunkProto table : tables.getFileChunksList()) {
             Path earlier = received(table.getFileDigest());
-            if (obsolete.remove(earlier)) {
+            if (obsolete.contains(earlier) && isIntact(earlier)) {
+                obsolete.remove(earlier);
                 if (tables.getDone()) {
                     link(staged(tables, table), earlier);
                 }
@@ -65,8 +78,27 @@ final class IncomingCheckpoint {
         }
         for (Path file : obsolete) {
             Files.delete(file);
+            verified.remove(file);
         }
         return kept.build();
+    }
+
+    private boolean isIntact(Path table) {
+        try {
+            if (!verified.contains(table)) {
+                state.verifySaved(table);
+                verified.add(table);
+            }
+            return true;
+        } catch (IOException e) {
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_001_020,
+                    "{file} is damaged and will be received again: {reason}",
+                    table,
+                    e.getMessage());
+            return false;
+        }
     }
 
     /** Deletes what was staged before a restart, except complete tables. */
@@ -99,7 +131,7 @@ final class IncomingCheckpoint {
     }
 
     private Path received(ByteString identity) {
-        return received.resolve(HexFormat.of().formatHex(identity.toByteArray()));
+        return received.resolve(HexFormat.of().formatHex(identity.toByteArray()) + ".sst");
     }
 
     private static void link(Path link, Path existing) throws IOException {
@@ -135,5 +167,6 @@ final class IncomingCheckpoint {
     synchronized void afterPublish() throws IOException {
         Durable.sync(group);
         Directories.delete(received);
+        verified.clear();
     }
 }

@@ -146,7 +146,7 @@ public final class RaftGroup implements ReplicaGroup {
                 .factory());
         Parameters parameters = new Parameters();
         LogRetention retention = new LogRetention(directory, settings.log(), settings.clock());
-        IncomingCheckpoint incoming = new IncomingCheckpoint(directory);
+        IncomingCheckpoint incoming = new IncomingCheckpoint(directory, settings.state());
         files = new RaftFiles(directory, settings.state(), retention);
         applier = new EntryApplier(
                 incarnation, settings.state(), configuration, fates, retention, incoming, files, new Observer());

@@ -126,4 +126,11 @@ final class FileState implements ReplicatedState {
         read(folder.resolve(FILE));
         restores++;
     }
+
+    @Override
+    public void verifySaved(Path table) throws IOException {
+        if (Files.size(table) == 0) {
+            throw new IOException(table + " is empty");
+        }
+    }
 }

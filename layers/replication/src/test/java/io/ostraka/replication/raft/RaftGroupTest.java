@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ostraka.core.file.Directories;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.replication.Fate;
@@ -240,7 +241,13 @@ class RaftGroupTest {
         kept = 0;
         Queue<String> delivered = new ConcurrentLinkedQueue<>();
         Set<String> broken = ConcurrentHashMap.newKeySet();
-        intercept = (_, request) -> {
+        intercept = (member, request) -> {
+            if (request[0] == RaftMessages.RESUME && delivered.size() == 2) {
+                Files.writeString(
+                        Directories.list(file(nodes.get(member), "received"), ".*")
+                                .getFirst(),
+                        "");
+            }
             if (request[0] == RaftMessages.SNAPSHOT) {
                 var chunk = InstallSnapshotRequestProto.parseFrom(RaftMessages.body(request))
                         .getSnapshotChunk();
@@ -257,7 +264,7 @@ class RaftGroupTest {
         };
         assertThat(restoresOfAMemberThatWasAway()).isOne();
         assertThat(broken).hasSize(1);
-        assertThat(delivered).hasSize(FileState.TABLES.size()).doesNotHaveDuplicates();
+        assertThat(delivered).as("only the damaged table is sent twice").hasSize(FileState.TABLES.size() + 1);
     }
 
     @Test
