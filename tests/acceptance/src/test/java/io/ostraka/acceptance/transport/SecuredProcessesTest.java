@@ -272,7 +272,7 @@ class SecuredProcessesTest {
     void theTlsServerNameSelectsAHorizon() throws Exception {
         start("mongod", 0, " --replSet rs" + authority.flags("requireTLS", certificate));
         String config = "{_id: 'rs', members: [{_id: 0, host: '" + host(0) + "', horizons: {outside: 'NAME:30001'}}]}";
-        try (MongoClient outside = connect("localhost:" + first)) {
+        try (MongoClient outside = connect("localhost:" + first + "/?tlsAllowInvalidHostnames=true")) {
             new Admin(outside).run("{replSetInitiate: " + config.replace("NAME", "other.example") + "}");
             assertThat(new Admin(outside).run("{hello: 1}")).containsEntry("hosts", List.of(host(0)));
             new Admin(outside).run("{replSetReconfig: " + config.replace("NAME", "localhost") + ", force: true}");
