@@ -130,6 +130,20 @@ class ChangesAtTheSameTimeTest {
                 .isZero();
     }
 
+    /** A rename tracks its unsharded source in the same way while it runs. */
+    @Test
+    void aTrackedUnshardedCollectionHasNoShardKeyToFindAChunkBy() {
+        admin(first, new Document("enableSharding", DATABASE).append("primaryShard", "shard0"));
+        collection(first, "c0").insertOne(new Document("k", 1));
+        admin(first, new Document("moveCollection", DATABASE + ".c0").append("toShard", "shard1"));
+        assertThatThrownBy(() -> admin(
+                        first,
+                        new Document("moveChunk", DATABASE + ".c0")
+                                .append("find", new Document("k", 1))
+                                .append("to", "shard2")))
+                .hasMessageContaining("NamespaceNotSharded");
+    }
+
     private void step(Random random, boolean changes) {
         MongoClient client = random.nextBoolean() ? first : second;
         String name = NAMES.get(random.nextInt(NAMES.size()));

@@ -13,6 +13,7 @@ import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -157,21 +158,28 @@ public final class ChunkCommands {
     }
 
     private ShardKey key(Namespace namespace) {
-        return services.catalog()
-                .collection(namespace)
-                .map(CollectionRow::key)
-                .orElseThrow(() -> NAMESPACE_NOT_SHARDED.because(
-                        "Collection '%s' is not sharded; shard it with sh.shardCollection(\"%s\", key)",
-                        namespace, namespace));
+        return collection(namespace).key();
+    }
+
+    private CollectionRow collection(Namespace namespace) {
+        return services.catalog().collection(namespace).orElseThrow(() -> notSharded(namespace));
+    }
+
+    private static CommandException notSharded(Namespace namespace) {
+        return NAMESPACE_NOT_SHARDED.because(
+                "Collection '%s' is not sharded; shard it with sh.shardCollection(\"%s\", key)", namespace, namespace);
     }
 
     private ChunkRow chunk(Namespace namespace, Target target, ErrorCode withoutKey) {
-        ShardKey key = key(namespace);
+        CollectionRow collection = collection(namespace);
+        ShardKey key = collection.key();
         if (target.find.isPresent()) {
             byte[] at = key.keyOfFind(RawDocument.of(target.find.get()))
-                    .orElseThrow(() -> withoutKey.because(
-                            "find %s must have all fields of the shard key %s",
-                            target.find.get().toJson(), key));
+                    .orElseThrow(() -> collection.isUnsplittable()
+                            ? notSharded(namespace)
+                            : withoutKey.because(
+                                    "find %s must have all fields of the shard key %s",
+                                    target.find.get().toJson(), key));
             return holding(namespace, at);
         }
         byte[] min = key.encodeBound(target.bounds.get(0));
