@@ -61,7 +61,7 @@ final class RaftConfig {
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, millis(times.stepDown()));
     }
 
-    /** Ratis reads this range anew for each election, its minimum first. */
+    /** Ratis reads this range again for each election, its minimum first. */
     static void raiseFirstElectionTimeout(RaftProperties properties, long min) {
         if (millis(min).compareTo(RaftServerConfigKeys.Rpc.firstElectionTimeoutMin(properties)) > 0) {
             RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, millis(2 * min));

@@ -3,8 +3,8 @@
  *
  * <p><b>Way through.</b> {@link io.ostraka.replication.raft.RaftGroup#propose} queues a proposal; one thread packs what
  * waits into an {@link io.ostraka.replication.raft.RaftEntry}, a large one into several, and submits it to the local
- * Ratis server; that replicates it with the calls of {@link io.ostraka.replication.raft.MemberRpc}, which travel over the
- * connections our processes have anyway ({@link io.ostraka.replication.raft.RaftTransport}); once a majority has it on
+ * Ratis server. {@link io.ostraka.replication.raft.PipelinedAppender} replicates it over a dedicated channel to each
+ * follower, while heartbeats and votes use {@link io.ostraka.replication.raft.MemberRpc}. Once a majority has it on
  * disk, {@link io.ostraka.replication.raft.EntryApplier} hands it to the state on every member, and the proposer learns
  * its fate.
  *

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Deletes documents of ranges this shard gave away, and of ranges that came and were not kept: in small batches, by
- * the shard key's index if there is one, leaving alone what somebody has locked or what is owned again.
+ * the shard key's index if there is one, skipping documents that are locked or owned again.
  */
 public final class RangeDeleter implements AutoCloseable {
     /** How the deleter works: entries looked at in one batch, and how often it looks for ranges that are due. */
