@@ -39,17 +39,30 @@ public final class AuditLog {
     private static final int MAX_ARGUMENT_BYTES = 16 << 10;
     private static final int MAX_ARGUMENTS = 24;
     private static final Set<String> DATA_WRITES = Set.of("insert", "update", "delete", "findAndModify", "bulkWrite");
-    private static final Set<String> CONTROLS = Set.of(
-            "balancerStart",
-            "balancerStop",
-            "rejoinCluster",
-            "replSetInitiate",
-            "replSetReconfig",
+
+    /** The privileges of commands that reconfigure or disrupt a server without being writes. */
+    private static final Set<String> CONTROL_ACTIONS = Set.of(
+            "applicationMessage",
+            "compact",
+            "dropConnections",
+            "enableProfiler",
+            "fsync",
+            "killAnySession",
+            "killop",
+            "logRotate",
+            "replSetConfigure",
+            "replSetResizeOplog",
+            "replSetStateChange",
             "rotateCertificates",
             "setFeatureCompatibilityVersion",
             "setParameter",
             "shutdown",
-            "logApplicationMessage");
+            "unlock");
+
+    /** Such commands that share their privilege with others. */
+    private static final Set<String> CONTROLS =
+            Set.of("balancerStart", "balancerStop", "planCacheClearFilters", "planCacheSetFilter");
+
     /** Event types that MongoDB does not name after the command. */
     private static final Map<String, String> TYPES = Map.of(
             "create",
@@ -84,7 +97,9 @@ public final class AuditLog {
         // A router learns no effects from a write that times out, so writes to the users' database count as attempts.
         return DATA_WRITES.contains(command.name())
                 ? fields.database().equals("admin") && (!command.name().equals("bulkWrite") || namesAdmin(fields))
-                : command.needs().kind() == CommandRequirements.Kind.WRITE || CONTROLS.contains(command.name());
+                : command.needs().kind() == CommandRequirements.Kind.WRITE
+                        || CONTROL_ACTIONS.contains(command.needs().action())
+                        || CONTROLS.contains(command.name());
     }
 
     private static boolean namesAdmin(Fields bulkWrite) {

@@ -281,6 +281,17 @@ class VisibilityTest {
     }
 
     @Test
+    void theAuditLogRecordsAdministrativeCommands() throws IOException {
+        MongoClient root = cluster.client(cluster.configServer, "root");
+        Server member = new Server(cluster.configServer, root, root);
+        for (String command : List.of("replSetStepUp: 1", "fsync: 1", "profile: 0", "killOp: 1, op: 2000000000")) {
+            assertThat(events(member, "{" + command + ", $db: 'admin'}"))
+                    .containsExactly(command.substring(0, command.indexOf(':')) + " admin");
+        }
+        assertThat(events(member, "{serverStatus: 1, $db: 'admin'}")).isEmpty();
+    }
+
+    @Test
     void theAuditLogRecordsWritesToShardingMetadata() throws IOException {
         MongoClient root = cluster.client(cluster.configServer, "root");
         assertThat(events(
