@@ -95,6 +95,9 @@ final class EditBatch {
     private final Operation operation;
     private final ChangeList changes;
 
+    /** The index keys of all images, which are held even if they do not change. */
+    private long keyBytes;
+
     EditBatch(
             WriteParts parts,
             Namespace namespace,
@@ -213,7 +216,7 @@ final class EditBatch {
                             written,
                             step.before() == null ? 0 : step.before().document().size());
                 }
-                if (bytes > WriteLimits.PROPOSAL_BYTES || parts.clock().nanos() - start > MAX_EVALUATION_NANOS) {
+                if (isFull(bytes) || parts.clock().nanos() - start > MAX_EVALUATION_NANOS) {
                     break;
                 }
             }
@@ -254,7 +257,7 @@ final class EditBatch {
                     Step step = step(collection, statement.edit(), row);
                     steps.put(row.id(), step);
                     bytes += row.document().size() + rows(collection, step).bytes();
-                    if (steps.size() > MAX_STATEMENT_DOCUMENTS || bytes > WriteLimits.PROPOSAL_BYTES) {
+                    if (steps.size() > MAX_STATEMENT_DOCUMENTS || isFull(bytes)) {
                         return null;
                     }
                 }
@@ -280,8 +283,13 @@ final class EditBatch {
     }
 
     private Image image(CollectionEntry collection, RawDocument document) {
-        return new Image(
-                document, parts.indexer().keys(collection, document), DocumentOwnership.shardKey(collection, document));
+        List<DocumentKeys> keys = parts.indexer().keys(collection, document);
+        keyBytes += DocumentKeys.bytes(keys);
+        return new Image(document, keys, DocumentOwnership.shardKey(collection, document));
+    }
+
+    private boolean isFull(long bytes) {
+        return bytes > WriteLimits.PROPOSAL_BYTES || keyBytes > WriteLimits.PROPOSAL_KEY_BYTES;
     }
 
     /** Returns a step's records and index entries, for the statements that follow it. */

@@ -81,6 +81,7 @@ final class EditGroup implements WaitingEdits.Candidate {
     private final List<Edited> edited = new ArrayList<>();
     private int matched;
     private long outputBytes;
+    private long keyBytes;
     private Optional<RawDocument> lastBefore = Optional.empty();
     private Optional<RawDocument> lastAfter = Optional.empty();
 
@@ -139,7 +140,7 @@ final class EditGroup implements WaitingEdits.Candidate {
                     return Result.BLOCKED;
                 }
                 processed.add(each.getKey());
-                if (outputBytes >= WriteLimits.PROPOSAL_BYTES) {
+                if (outputBytes >= WriteLimits.PROPOSAL_BYTES || keyBytes >= WriteLimits.PROPOSAL_KEY_BYTES) {
                     break;
                 }
             }
@@ -322,6 +323,8 @@ final class EditGroup implements WaitingEdits.Candidate {
                     parts.indexer().keys(collection, before),
                     after.map(document -> parts.indexer().keys(collection, document))
                             .orElse(List.of())));
+            keyBytes +=
+                    DocumentKeys.bytes(edited.getLast().keysBefore) + DocumentKeys.bytes(edited.getLast().keysAfter);
             outputBytes += after.map(RawDocument::size).orElse(0);
         }
         return true;

@@ -20,6 +20,7 @@ import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.DocumentOwnership;
 import io.ostraka.node.write.Term;
+import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.replication.Fate;
 import io.ostraka.storage.KeyLookup;
@@ -65,6 +66,14 @@ public final class MigrationWriter {
      */
     public record Target(Namespace namespace, UUID uuid, KeyRange range) {}
 
+    /**
+     * The result of one proposal.
+     *
+     * @param changes how many of the leading changes it applied
+     * @param grown the change in the number of unowned documents
+     */
+    public record Applied(int changes, DocumentSum grown) {}
+
     /** About the bytes that a proposal adds to each document, with three index entries. */
     private static final int ENCODED_BYTES = 160;
 
@@ -75,12 +84,12 @@ public final class MigrationWriter {
     }
 
     /**
-     * Applies a donor's changes in order, in one proposal. Throws NamespaceNotFound if the collection is gone.
+     * Applies a donor's changes in order, until their index keys fill one proposal.
+     * Throws NamespaceNotFound if the collection is gone.
      *
-     * @param alongside progress documents, whose collections must have no concurrent writer
-     * @return the change in the number of unowned documents
+     * @param alongside progress documents, stored only if all changes fit; their collections must have no concurrent writer
      */
-    public DocumentSum apply(Target target, List<Moved> changes, List<Alongside> alongside, Operation operation) {
+    public Applied apply(Target target, List<Moved> changes, List<Alongside> alongside, Operation operation) {
         TreeSet<Namespace> excluded = new TreeSet<>();
         for (Alongside each : alongside) {
             if (parts.views().catalog().find(each.namespace()).isEmpty()) {
@@ -94,11 +103,13 @@ public final class MigrationWriter {
         boolean proposed = false;
         try (View view = parts.views().open()) {
             Incoming incoming = evaluate(term, view, target, changes);
-            alongside.forEach(incoming::store);
+            if (incoming.taken == changes.size()) {
+                alongside.forEach(incoming::store);
+            }
             incoming.lock(locks, operation);
             proposed = true;
             parts.proposer().propose(locks, incoming.changes, operation);
-            return incoming.grown;
+            return new Applied(incoming.taken, incoming.grown);
         } finally {
             if (!proposed) {
                 locks.close();
@@ -127,7 +138,7 @@ public final class MigrationWriter {
      *
      * @param earlier the batches that may not have committed
      * @param awaitTurn waits until this batch may be proposed, and throws if an earlier one failed
-     * @return empty if an earlier batch contains an {@code _id} of this one; nothing was proposed
+     * @return empty if an earlier batch contains an {@code _id} of this one, or it needs several proposals; nothing was proposed
      */
     public Optional<Pending> submit(
             Target target, List<Moved> changes, List<Pending> earlier, Runnable awaitTurn, Operation operation) {
@@ -140,7 +151,8 @@ public final class MigrationWriter {
             try (View view = parts.views().open()) {
                 incoming = evaluate(term, view, target, changes);
             }
-            if (earlier.stream().anyMatch(batch -> !Collections.disjoint(batch.ids, incoming.here.keySet()))) {
+            if (incoming.taken < changes.size()
+                    || earlier.stream().anyMatch(batch -> !Collections.disjoint(batch.ids, incoming.here.keySet()))) {
                 return Optional.empty();
             }
             incoming.lock(locks, operation);
@@ -171,6 +183,9 @@ public final class MigrationWriter {
             for (Moved change : changes) {
                 incoming.take(change);
                 incoming.changes.encodeAhead();
+                if (incoming.keyBytes >= WriteLimits.PROPOSAL_KEY_BYTES) {
+                    break;
+                }
             }
         }
         return incoming;
@@ -188,6 +203,8 @@ public final class MigrationWriter {
         private final Map<KeyString, List<RecordId>> here = new HashMap<>();
 
         private final Map<RecordId, Optional<RawDocument>> now = new HashMap<>();
+        private int taken;
+        private long keyBytes;
         private final List<RecordId> touched = new ArrayList<>();
         private DocumentSum grown = DocumentSum.NONE;
         /** Whether no stored document has an {@code _id} of this batch. */
@@ -224,7 +241,14 @@ public final class MigrationWriter {
                             Collections.min(ids).bytes(), Collections.max(ids).bytes());
         }
 
+        private List<DocumentKeys> countedKeys(RawDocument document) {
+            List<DocumentKeys> keys = parts.indexer().keys(target, document);
+            keyBytes += DocumentKeys.bytes(keys);
+            return keys;
+        }
+
         void take(Moved moved) {
+            taken++;
             switch (moved) {
                 case Moved.Put(var document) -> put(document);
                 case Moved.Delete(var value) -> {
@@ -254,7 +278,7 @@ public final class MigrationWriter {
 
         private void put(RawDocument document) {
             term.unsortedSeries().inspect(target, document);
-            List<DocumentKeys> keys = parts.indexer().keys(target, document);
+            List<DocumentKeys> keys = countedKeys(document);
             KeyString id = keys.getFirst().keys().iterator().next();
             List<RecordId> equal = here.computeIfAbsent(id, this::find);
             Optional<RecordId> had = equal.isEmpty()
@@ -266,7 +290,7 @@ public final class MigrationWriter {
             touched.add(record);
             if (had.isPresent()) {
                 RawDocument before = present(record).orElseThrow();
-                changes.update(target, record, before, document, parts.indexer().keys(target, before), keys, false);
+                changes.update(target, record, before, document, countedKeys(before), keys, false);
                 grown = grown.minus(DocumentSum.of(before));
             } else {
                 changes.insert(target, record, document, keys, false);
@@ -287,7 +311,7 @@ public final class MigrationWriter {
             for (RecordId record : equal) {
                 RawDocument before = present(record).orElseThrow();
                 touched.add(record);
-                changes.delete(target, record, before, parts.indexer().keys(target, before), false);
+                changes.delete(target, record, before, countedKeys(before), false);
                 grown = grown.minus(DocumentSum.of(before));
                 now.put(record, Optional.empty());
             }

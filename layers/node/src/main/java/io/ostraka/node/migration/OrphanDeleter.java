@@ -8,6 +8,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ChangeList;
+import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.replication.Fate;
 import java.util.BitSet;
@@ -103,7 +104,9 @@ public final class OrphanDeleter {
             ChangeList changes) {
         int records = 0;
         long bytes = 0;
-        for (; records < ids.size() && bytes < BATCH_BYTES; records++) {
+        for (;
+                records < ids.size() && bytes < BATCH_BYTES && changes.bytes() < WriteLimits.PROPOSAL_KEY_BYTES;
+                records++) {
             RecordId id = ids.get(records);
             RawDocument document =
                     locked.get(records) ? view.document(collection, id).orElse(null) : null;

@@ -15,6 +15,7 @@ import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.UnsortedSeries;
+import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.storage.KeyLookup;
 import io.ostraka.storage.RecordStore;
@@ -165,6 +166,7 @@ public final class ReshardWriter {
         }
 
         void take(Copied copied) {
+            WriteLimits.checkKeyBytes(changes.bytes());
             switch (copied) {
                 case Copied.Put(var document) -> put(document);
                 case Copied.Gone(var id) -> gone(id);
@@ -176,6 +178,7 @@ public final class ReshardWriter {
         }
 
         void insertCloned(RawDocument document) {
+            WriteLimits.checkKeyBytes(changes.bytes());
             unsorted.inspect(target, document);
             changes.copy(target, next(view, target), document, parts.indexer().keys(target, document));
             inserted++;

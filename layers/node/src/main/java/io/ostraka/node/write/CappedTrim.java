@@ -68,10 +68,11 @@ public final class CappedTrim {
             return false;
         }
         int evicted = 0;
+        long fullBytes = changes.bytes() + WriteLimits.PROPOSAL_KEY_BYTES;
         changes.under(Optional.empty());
         try (Rows rows = view.records(collection)) {
             for (boolean on = rows.first(); on && bounds.isOver(bytes, count); on = rows.next()) {
-                if (evicted++ == WriteLimits.PROPOSAL_DOCUMENTS) {
+                if (evicted++ == WriteLimits.PROPOSAL_DOCUMENTS || changes.bytes() > fullBytes) {
                     return true;
                 }
                 RecordId id = RecordStore.recordId(rows.key());

@@ -28,9 +28,13 @@ public final class Indexer {
      */
     public List<DocumentKeys> keys(CollectionEntry collection, RawDocument document) {
         List<DocumentKeys> all = new ArrayList<>(collection.indexes().size());
+        long bytes = 0;
         for (IndexEntry index : collection.indexes()) {
             index.checkWritable();
-            all.add(keys(index, document));
+            DocumentKeys keys = keys(index, document);
+            bytes += keys.bytes();
+            WriteLimits.checkKeyBytes(bytes);
+            all.add(keys);
         }
         return all;
     }

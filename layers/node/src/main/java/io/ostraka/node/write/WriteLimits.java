@@ -1,11 +1,16 @@
 package io.ostraka.node.write;
 
+import io.ostraka.core.error.ErrorCode;
+
 /** Bounds of one proposal of a command that writes many documents. */
 public final class WriteLimits {
     /** Bytes of documents after which a proposal is full. */
     public static final int PROPOSAL_BYTES = 1 << 20;
     /** Documents after which it is. */
     public static final int PROPOSAL_DOCUMENTS = 1_000;
+    /** Bytes of index entries after which a proposal is full, however small its documents are. */
+    public static final int PROPOSAL_KEY_BYTES = 8 << 20;
+
     /** Where members are distant, a bulk write needs larger proposals to fill a round trip. */
     static final int DISTANT_FACTOR = 4;
 
@@ -27,7 +32,20 @@ public final class WriteLimits {
 
     private static final int LARGE_DOCUMENT_BYTES = 32 << 10;
 
+    /** The index entries of a write that cannot be split. It exceeds what {@link #WRITE_BYTES} lets a write add. */
+    private static final long MAX_KEY_BYTES =
+            Math.max(2L * WRITE_BYTES, Runtime.getRuntime().maxMemory() / 4);
+
     private WriteLimits() {}
+
+    /** Throws ExceededMemoryLimit before the index entries of one write exhaust the heap. */
+    public static void checkKeyBytes(long bytes) {
+        if (bytes > MAX_KEY_BYTES) {
+            throw ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
+                    "The index keys of one write exceed %d bytes. Index fewer array elements or shorter values.",
+                    MAX_KEY_BYTES);
+        }
+    }
 
     /** Whether a proposal that inserts this much is full. */
     public static boolean isInsertFull(int documents, long bytes, int factor) {

@@ -169,6 +169,7 @@ class OwnershipTest {
                 .isEmpty();
         pending.forEach(each -> assertThat(each.await().documents()).isOne());
         assertThat(mover.apply(into(100, 200), batch, List.of(), test.operation())
+                        .grown()
                         .documents())
                 .isZero();
         validate();
@@ -200,25 +201,27 @@ class OwnershipTest {
                 new Moved.Put(document("{_id: 2, x: 151}")),
                 new Moved.Put(document("{_id: 3, x: 152}")));
         DocumentSum first = mover.apply(
-                into(100, 200),
-                page,
-                List.of(new MigrationWriter.Alongside(
-                        new Namespace("config", "plans"), document("{_id: 'p', page: 1}"))),
-                test.operation());
+                        into(100, 200),
+                        page,
+                        List.of(new MigrationWriter.Alongside(
+                                new Namespace("config", "plans"), document("{_id: 'p', page: 1}"))),
+                        test.operation())
+                .grown();
         assertThat(first.documents()).isEqualTo(3);
         assertThat(find("{}")).as("on their way in").hasSize(1);
         assertThat(totals().owned()).isEqualTo(1);
         DocumentSum tail = mover.apply(
-                into(100, 200),
-                List.of(
-                        new Moved.Put(document("{_id: 2, x: 151, changed: true}")),
-                        new Moved.Delete(new BsonInt32(3)),
-                        new Moved.Delete(new BsonInt32(99)),
-                        new Moved.Put(document("{_id: 4, x: 153}")),
-                        new Moved.Delete(new BsonInt32(4)),
-                        new Moved.Put(document("{_id: 4, x: 154}"))),
-                List.of(),
-                test.operation());
+                        into(100, 200),
+                        List.of(
+                                new Moved.Put(document("{_id: 2, x: 151, changed: true}")),
+                                new Moved.Delete(new BsonInt32(3)),
+                                new Moved.Delete(new BsonInt32(99)),
+                                new Moved.Put(document("{_id: 4, x: 153}")),
+                                new Moved.Delete(new BsonInt32(4)),
+                                new Moved.Put(document("{_id: 4, x: 154}"))),
+                        List.of(),
+                        test.operation())
+                .grown();
         validate();
         // The same rows again, as a new leader of the donor may send them.
         assertThat(mover.apply(
@@ -226,6 +229,7 @@ class OwnershipTest {
                                 List.of(new Moved.Put(document("{_id: 4, x: 154}"))),
                                 List.of(),
                                 test.operation())
+                        .grown()
                         .documents())
                 .isZero();
         DocumentSum documents = first.plus(tail);
@@ -249,15 +253,17 @@ class OwnershipTest {
                 new Moved.Put(document("{_id: 1, x: 151}")),
                 new Moved.Put(document("{_id: 2, x: 152}")),
                 new Moved.Put(document("{_id: 2, x: 153}")));
-        DocumentSum first = mover.apply(into(100, 200), page, List.of(), test.operation());
+        DocumentSum first =
+                mover.apply(into(100, 200), page, List.of(), test.operation()).grown();
         DocumentSum tail = mover.apply(
-                into(100, 200),
-                List.of(
-                        new Moved.Put(document("{_id: 1, x: 151, changed: true}")),
-                        new Moved.Delete(new BsonInt32(2)),
-                        new Moved.Put(document("{_id: 2, x: 153}"))),
-                List.of(),
-                test.operation());
+                        into(100, 200),
+                        List.of(
+                                new Moved.Put(document("{_id: 1, x: 151, changed: true}")),
+                                new Moved.Delete(new BsonInt32(2)),
+                                new Moved.Put(document("{_id: 2, x: 153}"))),
+                        List.of(),
+                        test.operation())
+                .grown();
         DocumentSum documents = first.plus(tail);
         assertThat(documents.documents()).isEqualTo(3);
         change(had -> Ownership.of(KEY, VERSION, had.owned().plus(range(100, 200))), documents.negated());

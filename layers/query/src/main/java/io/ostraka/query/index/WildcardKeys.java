@@ -2,7 +2,9 @@ package io.ostraka.query.index;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyStringBuilder;
+import io.ostraka.core.memory.MemoryBudget;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.collation.Collation;
 import java.util.ArrayList;
@@ -20,6 +22,11 @@ import org.bson.BsonValue;
 record WildcardKeys(WildcardFields fields, Collation collation, boolean always) implements DerivedKeys {
     /** What stands for a document without any such value: the path, and then the value. */
     private static final BsonValue NOTHING = new BsonMinKey();
+
+    /** Every value repeats the names above it. Paths up to this length are not counted. */
+    private static final int ORDINARY_PATH_LENGTH = 128;
+
+    private static final long MAX_PATH_BYTES = Math.max(64 << 20, MemoryBudget.HEAP.capacity() / 4);
 
     /** The part of one path and value. */
     private record At(String path, RawCursor valueOrEmptyArray) implements Part {
@@ -48,6 +55,7 @@ record WildcardKeys(WildcardFields fields, Collation collation, boolean always) 
     private final class Walk {
         private final List<Part> found = new ArrayList<>();
         private long arrays;
+        private long pathBytes;
 
         private void document(RawDocument document, String prefix) {
             RawCursor field = document.cursor();
@@ -60,6 +68,12 @@ record WildcardKeys(WildcardFields fields, Collation collation, boolean always) 
         }
 
         private void value(RawCursor value, String path, boolean element) {
+            pathBytes += Math.max(0, path.length() - ORDINARY_PATH_LENGTH);
+            if (pathBytes > MAX_PATH_BYTES) {
+                throw ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
+                        "The wildcard index keys of one document exceed %d bytes. Use shorter field names.",
+                        MAX_PATH_BYTES);
+            }
             if (value.isDocument() && !value.document().isEmpty()) {
                 document(value.document(), path + ".");
             } else if (value.isArray() && !element) {

@@ -411,13 +411,17 @@ final class MigrationRecipient {
     }
 
     private void apply(List<MigrationWriter.Moved> changes, BsonDocument next) {
-        DocumentSum written = new MigrationWriter(parts.writes())
-                .apply(
-                        target(),
-                        changes,
-                        List.of(new MigrationWriter.Alongside(MoveRows.RECEIPTS, RawDocument.of(next))),
-                        parts.operation("receive"));
-        applied(written, next);
+        List<MigrationWriter.Moved> remaining = changes;
+        do {
+            MigrationWriter.Applied written = new MigrationWriter(parts.writes())
+                    .apply(
+                            target(),
+                            remaining,
+                            List.of(new MigrationWriter.Alongside(MoveRows.RECEIPTS, RawDocument.of(next))),
+                            parts.operation("receive"));
+            remaining = remaining.subList(written.changes(), remaining.size());
+            applied(written.grown(), remaining.isEmpty() ? next : row);
+        } while (!remaining.isEmpty());
     }
 
     private void applied(DocumentSum written, BsonDocument next) {

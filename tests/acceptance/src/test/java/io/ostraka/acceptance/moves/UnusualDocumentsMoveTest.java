@@ -12,8 +12,10 @@ import com.mongodb.client.model.Sorts;
 import io.ostraka.acceptance.support.SharedCluster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.bson.Document;
 import org.bson.types.Binary;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -52,6 +54,26 @@ class UnusualDocumentsMoveTest {
                 assertThat(things.find().first().get("bytes", Binary.class).getData())
                         .isEqualTo(bytes);
             }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void documentsWhoseKeysExceedOneProposalMove(SharedCluster shared) {
+        try (MongoClient client = MongoClients.create(shared.cluster().connectionString())) {
+            admin(client, new Document("shardCollection", "largeKeys.things").append("key", new Document("k", 1)));
+            MongoCollection<Document> things = client.getDatabase("largeKeys").getCollection("things");
+            things.createIndex(new Document("a", 1).append("s", 1));
+            List<Integer> elements = IntStream.range(0, 500).boxed().toList();
+            for (int k = 0; k < 15; k++) {
+                things.insertOne(new Document("k", k).append("a", elements).append("s", "x".repeat(10_000)));
+            }
+            for (String to : List.of("shard1", "shard2")) {
+                move(client, "largeKeys.things", 1, to);
+                assertThat(things.countDocuments(Filters.eq("a", 7))).isEqualTo(15);
+                assertThat(things.estimatedDocumentCount()).isEqualTo(15);
+            }
+            things.drop();
         }
     }
 
