@@ -37,7 +37,7 @@ public final class DecodeSlots {
     public DecodeSlots(MemoryBudget budget, Clock clock) {
         // A join holds its values about three times in the operators' share.
         classBytes = budget.limit(MemoryBudget.Use.OPERATORS) / 3;
-        maxBytes = budget.capacity() * 3 / 2;
+        maxBytes = budget.maxDecodedBytes();
         this.budget = budget;
         this.clock = clock;
     }

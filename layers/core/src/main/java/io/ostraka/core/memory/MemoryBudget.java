@@ -86,6 +86,11 @@ public final class MemoryBudget {
         return capacity / 16;
     }
 
+    /** The most that decoded values may take, even for the oldest operation: three quarters of the heap. */
+    long maxDecodedBytes() {
+        return capacity * 3 / 2;
+    }
+
     public long limit(Use use) {
         return capacity * use.percent / 100;
     }

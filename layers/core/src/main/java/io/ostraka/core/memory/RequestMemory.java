@@ -25,13 +25,17 @@ public final class RequestMemory implements AutoCloseable {
     public static final long WAIT_TIMEOUT_NANOS = 60_000_000_000L;
 
     private static final ScopedValue<RequestMemory> CURRENT = ScopedValue.newInstance();
-    private static final ScopedValue<AtomicLong> DECODED = ScopedValue.newInstance();
+    private static final ScopedValue<Decoded> DECODED = ScopedValue.newInstance();
     private static final RequestMemory UNCHARGED = closedInstance();
+
+    /** The reservation of the running computation, and the part of it that operators can still borrow. */
+    private record Decoded(MemoryBudget.Reservation reservation, AtomicLong available) {}
 
     private final MemoryBudget.Reservation documents;
     private final MemoryBudget.Reservation replies;
     private final QueryMemory query;
     private final RetainedErrors errors = new RetainedErrors();
+    private final RetainedErrors receivedErrors = new RetainedErrors();
     private final MemoryBudget budget;
     private final Clock clock;
     private volatile Runnable interruption = () -> {};
@@ -63,6 +67,10 @@ public final class RequestMemory implements AutoCloseable {
 
     RetainedErrors errors() {
         return errors;
+    }
+
+    RetainedErrors receivedErrors() {
+        return receivedErrors;
     }
 
     /** Runs a request with this instance as {@link #current}. */
@@ -124,10 +132,34 @@ public final class RequestMemory implements AutoCloseable {
             return computation.get(); // A second reservation could wait for the first, which covers the same document.
         }
         try (MemoryBudget.Reservation decoded = budget.open(MemoryBudget.Use.DECODED)) {
-            if (!closed && !decoded.growTo(bytes, clock, WAIT_TIMEOUT_NANOS, interruption)) {
+            awaitDecoded(decoded, Math.min(bytes, budget.maxDecodedBytes()));
+            return ScopedValue.where(DECODED, new Decoded(decoded, new AtomicLong(decoded.bytes())))
+                    .call(computation::get);
+        }
+    }
+
+    /**
+     * Waits until the enclosing {@link #withDecoded} holds this many bytes. The oldest computation never waits, so this
+     * cannot deadlock; it fails with ExceededMemoryLimit before it would exhaust the heap.
+     */
+    public void growDecoded(long bytes) {
+        if (bytes > budget.maxDecodedBytes()) {
+            throw ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
+                    "Modifying the document needs more than %d bytes. Change fewer array elements at once, or give the server a larger heap.",
+                    budget.maxDecodedBytes());
+        }
+        MemoryBudget.Reservation decoded = DECODED.get().reservation();
+        if (!closed && bytes > decoded.bytes()) {
+            awaitDecoded(decoded, bytes);
+            if (budget.reserved(MemoryBudget.Use.DECODED) > budget.maxDecodedBytes()) {
                 throw exhausted("build a decoded document", bytes);
             }
-            return ScopedValue.where(DECODED, new AtomicLong(decoded.bytes())).call(computation::get);
+        }
+    }
+
+    private void awaitDecoded(MemoryBudget.Reservation decoded, long bytes) {
+        if (!closed && !decoded.growTo(bytes, clock, WAIT_TIMEOUT_NANOS, interruption)) {
+            throw exhausted("build a decoded document", bytes);
         }
     }
 
@@ -139,7 +171,7 @@ public final class RequestMemory implements AutoCloseable {
         if (!DECODED.isBound()) {
             return Math.min(0, bytes);
         }
-        return Math.min(bytes, DECODED.get().getAndUpdate(left -> Math.max(0, left - bytes)));
+        return Math.min(bytes, DECODED.get().available().getAndUpdate(left -> Math.max(0, left - bytes)));
     }
 
     /** Waits for room for a reply of this size. */

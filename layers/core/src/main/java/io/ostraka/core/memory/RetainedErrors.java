@@ -18,6 +18,7 @@ public final class RetainedErrors {
 
     private long encodedBytes;
     private long decodedBytes;
+    private boolean full;
 
     RetainedErrors() {}
 
@@ -25,9 +26,34 @@ public final class RetainedErrors {
     public static RawDocument encode(BsonDocument error) {
         RawDocument whole = RawDocument.of(error);
         RequestMemory request = RequestMemory.current();
-        if (!request.query().isCharged() || request.errors().tryAdd(whole)) {
-            return whole;
+        return request.errors().tryAdd(whole, request) ? whole : shorten(whole);
+    }
+
+    /**
+     * Applies the limits to a shard's reply as it arrives, so that a router never holds the full errors of every shard. The
+     * reply's first error stays whole, because it may be the first of the batch.
+     */
+    public static RawDocument limitReply(RawDocument reply, RequestMemory request) {
+        if (reply.size() <= RequestMemory.EXEMPT_BYTES || reply.find("writeErrors") == null) {
+            return reply;
         }
+        RawBuilder limited = new RawBuilder();
+        for (RawCursor field = reply.cursor(); field.next(); ) {
+            if (!field.nameEquals("writeErrors")) {
+                limited.element(field);
+                continue;
+            }
+            limited.openArray("writeErrors");
+            for (RawCursor error = field.document().cursor(); error.next(); ) {
+                boolean whole = request.receivedErrors().tryAdd(error.document(), request) || error.nameEquals("0");
+                limited.put(error.name(), whole ? error.document() : shorten(error.document()));
+            }
+            limited.close();
+        }
+        return limited.build();
+    }
+
+    private static RawDocument shorten(RawDocument whole) {
         RawBuilder shortened = new RawBuilder();
         for (RawCursor field = whole.cursor(); field.next(); ) {
             if (field.nameEquals("errmsg")) {
@@ -39,13 +65,23 @@ public final class RetainedErrors {
         return shortened.build().compact();
     }
 
-    private synchronized boolean tryAdd(RawDocument error) {
+    private synchronized boolean tryAdd(RawDocument error, RequestMemory request) {
+        if (!request.query().isCharged()) {
+            return true;
+        }
+        if (full) {
+            return false;
+        }
         boolean first = encodedBytes == 0;
         encodedBytes += error.size();
         for (RawCursor field = error.cursor(); field.next(); ) {
             decodedBytes += isDetail(field) ? Decoding.heapBytes(field) : 0;
         }
-        return first || (encodedBytes <= MAX_ENCODED_BYTES && decodedBytes <= MAX_DECODED_BYTES);
+        long charged = encodedBytes + decodedBytes / RequestMemory.COPIES;
+        full = encodedBytes > MAX_ENCODED_BYTES
+                || decodedBytes > MAX_DECODED_BYTES
+                || (encodedBytes > RequestMemory.EXEMPT_BYTES && !request.tryReserveReply((int) charged));
+        return first || !full;
     }
 
     private static boolean isDetail(RawCursor field) {

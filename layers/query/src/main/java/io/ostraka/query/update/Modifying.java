@@ -13,7 +13,11 @@ import io.ostraka.query.run.RunContext;
 import io.ostraka.query.sort.ElementOrder;
 import io.ostraka.query.value.Arithmetic;
 import io.ostraka.query.value.Values;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.bson.BsonArray;
 import org.bson.BsonDateTime;
@@ -26,13 +30,16 @@ import org.bson.BsonValue;
 final class Modifying {
     private final RunContext context;
     private final boolean insert;
+    private final UpdateMemory memory;
 
-    Modifying(RunContext context, boolean insert) {
+    Modifying(RunContext context, boolean insert, UpdateMemory memory) {
+        this.memory = memory;
         this.context = context;
         this.insert = insert;
     }
 
     void apply(Modifier modifier, Place place, BsonDocument root) {
+        context.interruption().check();
         switch (modifier) {
             case Modifier.Set(var value, var onInsertOnly) -> {
                 if (insert || !onInsertOnly) {
@@ -43,7 +50,7 @@ final class Modifying {
             case Modifier.Add(var amount) -> calculate("$inc", place, amount, root);
             case Modifier.Multiply(var factor) -> calculate("$mul", place, factor, root);
             case Modifier.Extreme(var value, var greatest) -> extreme(place, value, greatest);
-            case Modifier.Rename(var to) -> rename(place, new Place(root, FieldPath.of(to)));
+            case Modifier.Rename(var to) -> rename(place, new Place(root, FieldPath.of(to), memory));
             case Modifier.Push push -> push(place, push, root);
             case Modifier.AddToSet(var values) -> addToSet(place, values, root);
             case Modifier.Pop(var first) -> {
@@ -72,7 +79,8 @@ final class Modifying {
     }
 
     /** Documents and arrays are changed where they lie, so each place gets its own. */
-    private static BsonValue own(BsonValue value) {
+    private BsonValue own(BsonValue value) {
+        memory.addOperand(value);
         if (value.isDocument()) {
             return value.asDocument().clone();
         }
@@ -156,9 +164,10 @@ final class Modifying {
         return now.asArray();
     }
 
-    private static BsonArray arrayToFill(String operator, Place place, BsonDocument root) {
+    private BsonArray arrayToFill(String operator, Place place, BsonDocument root) {
         BsonArray array = array(operator, place, root);
         if (array == null) {
+            memory.addContainer();
             array = new BsonArray();
             place.set(array);
         }
@@ -169,23 +178,31 @@ final class Modifying {
         BsonArray array = arrayToFill("$push", place, root);
         long wanted = push.position().orElse(array.size());
         long at = wanted < 0 ? Math.max(0, array.size() + wanted) : Math.min(wanted, array.size());
-        int index = (int) at;
-        for (BsonValue value : push.values()) {
-            array.add(index++, own(value));
+        if (push.sort().isEmpty() && push.slice().isEmpty()) {
+            memory.addElements(array.size(), array.size() + push.values().size());
+            array.addAll((int) at, push.values().stream().map(this::own).toList());
+            return;
         }
-        push.sort().ifPresent(ordering -> array.sort(ElementOrder.of(ordering, context.collation())));
-        if (push.slice().isPresent()) {
-            long slice = push.slice().getAsLong();
-            int size = array.size();
-            int kept = Math.abs(Math.clamp(slice, -size, size));
-            (slice < 0 ? array.subList(0, size - kept) : array.subList(kept, size)).clear();
-        }
+        List<BsonValue> all = new ArrayList<>(array);
+        all.addAll((int) at, push.values());
+        push.sort().ifPresent(ordering -> all.sort(ElementOrder.of(ordering, context.collation())));
+        int size = all.size();
+        int slice = Math.clamp(push.slice().orElse(size), -size, size);
+        List<BsonValue> kept = slice < 0 ? all.subList(size + slice, size) : all.subList(0, slice);
+        // Only the operands that survive $slice are copied and counted.
+        Set<BsonValue> operands =
+                Collections.newSetFromMap(new IdentityHashMap<>(push.values().size()));
+        operands.addAll(push.values());
+        memory.addElements(array.size(), kept.size());
+        array.clear();
+        kept.forEach(value -> array.add(operands.contains(value) ? own(value) : value));
     }
 
     private void addToSet(Place place, List<BsonValue> values, BsonDocument root) {
         BsonArray array = arrayToFill("$addToSet", place, root);
         for (BsonValue value : values) {
             if (!contains(array, value)) {
+                memory.addElements(array.size(), array.size() + 1);
                 array.add(own(value));
             }
         }

@@ -17,8 +17,10 @@ final class Place {
 
     private final BsonDocument root;
     private final FieldPath path;
+    private final UpdateMemory memory;
 
-    Place(BsonDocument root, FieldPath path) {
+    Place(BsonDocument root, FieldPath path, UpdateMemory memory) {
+        this.memory = memory;
         this.root = root;
         this.path = path;
     }
@@ -53,6 +55,7 @@ final class Place {
         for (int i = 0; i < path.length() - 1; i++) {
             BsonValue next = step(here, i);
             if (next == null) {
+                memory.addContainer();
                 next = new BsonDocument();
                 put(here, i, next);
             }
@@ -63,7 +66,9 @@ final class Place {
 
     private void put(BsonValue here, int part, BsonValue value) {
         if (here.isDocument()) {
-            here.asDocument().put(path.part(part), value);
+            if (here.asDocument().put(path.part(part), value) == null) {
+                memory.addField(path.part(part));
+            }
             return;
         }
         int index = position(path, part);
@@ -76,6 +81,7 @@ final class Place {
         if (index - array.size() > BACKFILL_MAX) {
             throw CANNOT_BACKFILL_ARRAY.because("can't backfill more than %d elements", BACKFILL_MAX);
         }
+        memory.addElements(array.size(), index + 1);
         while (array.size() <= index) {
             array.add(BsonNull.VALUE);
         }

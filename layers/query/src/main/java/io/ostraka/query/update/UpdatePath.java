@@ -11,6 +11,7 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -24,10 +25,16 @@ final class UpdatePath {
     private final Filter query;
     private final Map<String, DocumentTest> arrayFilters;
     private final RunContext context;
+    private final UpdateMemory memory;
+
+    /** The numbers of parts in the written paths. A traversed path of another length cannot conflict. */
+    private final BitSet writtenLengths = new BitSet();
+
     /** The plain paths that resolved paths lead through, even if they end at no element. */
     private final Set<String> traversed = new HashSet<>();
 
-    UpdatePath(Filter query, Map<String, DocumentTest> arrayFilters, RunContext context) {
+    UpdatePath(Filter query, Map<String, DocumentTest> arrayFilters, RunContext context, UpdateMemory memory) {
+        this.memory = memory;
         this.query = query;
         this.arrayFilters = arrayFilters;
         this.context = context;
@@ -52,6 +59,7 @@ final class UpdatePath {
         if (plain) {
             return changes;
         }
+        changes.forEach(change -> writtenLengths.set(change.target().length()));
         List<Update.Change> resolved = new ArrayList<>();
         for (Update.Change change : changes) {
             List<FieldPath> found = new ArrayList<>();
@@ -59,12 +67,13 @@ final class UpdatePath {
             found.forEach(path -> resolved.add(new Update.Change(change.operator(), path, change.modifier())));
         }
         resolved.sort(Comparator.comparing(Update.Change::target, UpdateParser::comparePaths));
-        Set<String> written = new HashSet<>();
+        String previous = null;
         for (Update.Change change : resolved) {
             String path = change.target().text();
-            if (!written.add(path) || traversed.contains(path)) {
+            if (path.equals(previous) || traversed.contains(path)) {
                 throw ErrorCode.CONFLICTING_UPDATE_OPERATORS.because("Update created a conflict at '%s'", path);
             }
+            previous = path;
         }
         return resolved;
     }
@@ -72,10 +81,14 @@ final class UpdatePath {
     private void resolve(
             FieldPath path, int part, String before, BsonValue here, RawDocument original, List<FieldPath> found) {
         if (part == path.length()) {
+            memory.addPath(before, part);
             found.add(FieldPath.of(before));
             return;
         }
-        traversed.add(before);
+        context.interruption().check();
+        if (writtenLengths.get(part) && traversed.add(before)) {
+            memory.addPath(before, 0);
+        }
         String name = path.part(part);
         String prefix = before.isEmpty() ? "" : before + ".";
         if (!isPositional(name)) {
@@ -104,6 +117,7 @@ final class UpdatePath {
         }
         String identifier = name.substring(2, name.length() - 1);
         for (int i = 0; i < here.asArray().size(); i++) {
+            context.interruption().check();
             BsonValue element = here.asArray().get(i);
             if (identifier.isEmpty()
                     || arrayFilters.get(identifier).test(RawDocument.of(new BsonDocument(identifier, element)))) {

@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -114,7 +115,6 @@ public final class Updater {
             throw ErrorCode.QUERY_FEATURE_NOT_ALLOWED.because(
                     "$expr is not allowed in the query predicate for an upsert");
         }
-        BsonDocument base = new BsonDocument();
         Map<FieldPath, BsonValue> demanded = new LinkedHashMap<>();
         FilterBounds.demanded(query, (path, value) -> {
             if (update.isReplacement() && !path.first().equals("_id")) {
@@ -130,7 +130,7 @@ public final class Updater {
             }
         });
         checkApart(demanded.keySet());
-        demanded.forEach((path, value) -> putEquality(base, path, value));
+        BsonDocument base = RequestMemory.current().withDecoded(0, () -> fromEqualities(demanded));
         RawDocument start = RawDocument.of(base);
         RawDocument after = switch (update) {
             case Update.Replacement(var replacement) ->
@@ -155,19 +155,23 @@ public final class Updater {
     }
 
     private static void checkApart(Set<FieldPath> paths) {
-        for (FieldPath outer : paths) {
-            for (FieldPath inner : paths) {
-                if (inner.text().startsWith(outer.text() + ".")) {
-                    throw NOT_SINGLE_VALUE_FIELD.because(
-                            "cannot infer query fields to set, both paths '%s' and '%s' are matched", outer, inner);
-                }
+        List<FieldPath> sorted =
+                paths.stream().sorted(UpdateParser::comparePaths).toList();
+        for (int i = 1; i < sorted.size(); i++) {
+            if (sorted.get(i - 1).isPrefixOf(sorted.get(i))) {
+                throw NOT_SINGLE_VALUE_FIELD.because(
+                        "cannot infer query fields to set, both paths '%s' and '%s' are matched",
+                        sorted.get(i - 1), sorted.get(i));
             }
         }
     }
 
-    private static void putEquality(BsonDocument base, FieldPath path, BsonValue value) {
-        new Place(base, path)
-                .set(value.isDocument() || value.isArray() ? RawCursor.of(value).value() : value);
+    private static BsonDocument fromEqualities(Map<FieldPath, BsonValue> equalities) {
+        BsonDocument base = new BsonDocument();
+        UpdateMemory memory = new UpdateMemory();
+        equalities.forEach((path, value) -> new Place(base, path, memory)
+                .set(value.isDocument() || value.isArray() ? RawCursor.of(value).value() : value));
+        return base;
     }
 
     private static RawDocument replace(RawDocument document, RawDocument replacement) {
@@ -220,12 +224,17 @@ public final class Updater {
     }
 
     private RawDocument change(RawDocument document, Update.Operators operators, boolean insert) {
+        return RequestMemory.current().withDecoded(0, () -> applyOperators(document, operators, insert));
+    }
+
+    private RawDocument applyOperators(RawDocument document, Update.Operators operators, boolean insert) {
+        UpdateMemory memory = new UpdateMemory();
         Set<String> touched = touched(operators);
-        BsonDocument changing = decoded(document, touched);
-        UpdatePath paths = new UpdatePath(insert ? Filter.EVERYTHING : query, arrayFilters, context.run());
-        Modifying modifying = new Modifying(context.run(), insert);
+        BsonDocument changing = decoded(document, touched, memory);
+        UpdatePath paths = new UpdatePath(insert ? Filter.EVERYTHING : query, arrayFilters, context.run(), memory);
+        Modifying modifying = new Modifying(context.run(), insert, memory);
         for (Update.Change change : paths.resolve(operators.changes(), document, changing)) {
-            modifying.apply(change.modifier(), new Place(changing, change.path()), changing);
+            modifying.apply(change.modifier(), new Place(changing, change.path(), memory), changing);
         }
         if (!insert) {
             changing.keySet().forEach(Updater::checkTopLevelName);
@@ -246,12 +255,15 @@ public final class Updater {
         return names;
     }
 
-    private static BsonDocument decoded(RawDocument document, Set<String> names) {
+    private static BsonDocument decoded(RawDocument document, Set<String> names, UpdateMemory memory) {
         BsonDocument some = new BsonDocument();
         RawCursor element = document.cursor();
         while (element.next()) {
             String name = element.name();
             if (names.contains(name)) {
+                if (document.size() > RequestMemory.EXEMPT_BYTES) {
+                    memory.addDecoded(element);
+                }
                 some.putIfAbsent(name, element.value());
             }
         }
@@ -298,10 +310,14 @@ public final class Updater {
         }
     }
 
-    private RawDocument checked(RawDocument document) {
-        if (document.size() > DOCUMENT_BYTES_MAX) {
+    static void checkSize(long bytes) {
+        if (bytes > DOCUMENT_BYTES_MAX) {
             throw UPDATED_TOO_LARGE.because("Resulting document after update is larger than %d", DOCUMENT_BYTES_MAX);
         }
+    }
+
+    private RawDocument checked(RawDocument document) {
+        checkSize(document.size());
         RawCursor field = document.find("_id");
         checkIdType(field);
         // Only a replacement can add a second _id; a document stored with two must stay updatable.

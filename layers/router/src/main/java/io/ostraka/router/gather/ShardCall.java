@@ -3,6 +3,7 @@ package io.ostraka.router.gather;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.RetainedErrors;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.wire.client.StartedCommand;
@@ -93,7 +94,8 @@ final class ShardCall implements Callable<ShardAnswer>, AutoCloseable {
     }
 
     private ShardAnswer fromPrimary(RawDocument reply) {
-        return new ShardAnswer.Done(request.shard(), Optional.empty(), reply);
+        return new ShardAnswer.Done(
+                request.shard(), Optional.empty(), RetainedErrors.limitReply(reply, operation.memory()));
     }
 
     /** Cancels a request that was started but never called. */

@@ -1,5 +1,6 @@
 package io.ostraka.router.write;
 
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.memory.RetainedErrors;
@@ -12,7 +13,6 @@ import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonValue;
-import org.bson.RawBsonDocument;
 
 /** What a batch has done so far, as the client will be told. */
 final class BatchResult {
@@ -76,29 +76,30 @@ final class BatchResult {
     }
 
     RawDocument toReply() {
-        BsonDocument reply = new BsonDocument("n", number(matched));
+        RawBuilder reply = new RawBuilder().put("n", number(matched));
         if (counts) {
-            reply.append("nModified", number(modified));
+            reply.put("nModified", number(modified));
         }
         if (!upserted.isEmpty()) {
             BsonArray all = new BsonArray();
             upserted.forEach((index, id) -> all.add(new BsonDocument("index", new BsonInt32(index)).append("_id", id)));
-            reply.append("upserted", all);
+            reply.put("upserted", all);
         }
         if (!errors.isEmpty()) {
-            reply.append(
-                    "writeErrors",
-                    new BsonArray(errors.values().stream()
-                            .map(error -> new RawBsonDocument(error.toByteArray()))
-                            .toList()));
+            reply.openArray("writeErrors");
+            int position = 0;
+            for (RawDocument error : errors.values()) {
+                reply.put(Integer.toString(position++), error);
+            }
+            reply.close();
         }
         if (!concernErrors.isEmpty()) {
-            reply.append("writeConcernError", concernErrors.getFirst());
+            reply.put("writeConcernError", concernErrors.getFirst());
         }
         if (!retried.isEmpty()) {
-            reply.append("retriedStmtIds", new BsonArray(new ArrayList<>(retried.values())));
+            reply.put("retriedStmtIds", new BsonArray(new ArrayList<>(retried.values())));
         }
-        return RawDocument.of(reply);
+        return reply.build();
     }
 
     private static BsonValue number(long value) {

@@ -7,6 +7,7 @@ import io.ostraka.command.request.write.BulkWriteRequest.Run;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.memory.RetainedErrors;
 import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -88,7 +89,7 @@ public final class BulkWriteResults {
             for (int i = 0; i < run.statements().size() && !stopped; i++) {
                 BsonDocument error = failed.toReply();
                 error.remove("ok");
-                failed(run.first() + i, run.kind(), error);
+                failed(run.first() + i, run.kind(), RetainedErrors.encode(error).toBson());
             }
         }
     }

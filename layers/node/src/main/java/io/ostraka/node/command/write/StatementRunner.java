@@ -45,6 +45,12 @@ final class StatementRunner {
     /** Statements that run together are parsed at once, but a request reserves memory only for its largest. */
     private static final int TOGETHER_BYTES_MAX = 512 << 10;
 
+    /** A pipeline can compute {@code _id}s that are far larger than its request. More than this fits in no reply. */
+    private static final int UPSERTED_BYTES_MAX = 48_000_000;
+
+    /** More than the ordinary {@code _id}s of a full batch. */
+    private static final int UPSERTED_BYTES_EXEMPT = 8 << 20;
+
     private final Function<EditOutcome, RawDocument> result;
     private final Operation operation;
     private final List<RawDocument> upserted = new ArrayList<>();
@@ -53,6 +59,7 @@ final class StatementRunner {
     private long n;
     private long modified;
     private int done;
+    private int upsertedBytes;
     private boolean stoppedEarly;
     private Optional<Transaction> transaction = Optional.empty();
 
@@ -82,6 +89,7 @@ final class StatementRunner {
     /** Resets the totals for a new attempt. */
     private void forget() {
         upserted.clear();
+        upsertedBytes = 0;
         retried.clear();
         errors.clear();
         n = 0;
@@ -93,6 +101,7 @@ final class StatementRunner {
     private boolean all(HeldSession session, int count, boolean ordered, Statement statement, Together together) {
         int most = operation.isInTransaction() ? 0 : TOGETHER_MAX;
         for (int i = 0; i < count; i++) {
+            reserveUpserted();
             try {
                 int end = groupEnd(i, Math.min(count, i + most), together);
                 if (end > i + 1) {
@@ -128,6 +137,17 @@ final class StatementRunner {
             }
         }
         return errors.isEmpty();
+    }
+
+    private void reserveUpserted() {
+        if (upsertedBytes > UPSERTED_BYTES_MAX) {
+            throw ErrorCode.BSON_OBJECT_TOO_LARGE.because(
+                    "The update stopped after %d upserts, because their _id values do not fit in a reply. Send smaller batches.",
+                    upserted.size());
+        }
+        if (upsertedBytes > UPSERTED_BYTES_EXEMPT) {
+            operation.memory().reserveReply(upsertedBytes);
+        }
     }
 
     private static int groupEnd(int from, int limit, Together together) {
@@ -189,6 +209,7 @@ final class StatementRunner {
         RawCursor id = answer.find("_id");
         if (id != null) {
             upserted.add(new RawBuilder().put("index", index).element(id).build());
+            upsertedBytes += upserted.getLast().size();
         }
     }
 

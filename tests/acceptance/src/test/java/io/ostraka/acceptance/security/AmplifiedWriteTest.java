@@ -1,0 +1,151 @@
+package io.ostraka.acceptance.security;
+
+import static io.ostraka.acceptance.security.WireClient.code;
+import static io.ostraka.acceptance.security.WireClient.command;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.core.bson.RawDocument;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.bson.BsonArray;
+import org.bson.BsonInt32;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Sends small writes whose documents, index keys or replies would not fit in a 512 MB heap. */
+@Tag("long")
+@Timeout(600)
+class AmplifiedWriteTest {
+    private static final int EXCEEDED_MEMORY_LIMIT = 146;
+    private static final int UPDATED_TOO_LARGE = 17419;
+    private static final String TEXT = "x".repeat(200_000);
+    private static final SmallServers SERVERS = new SmallServers();
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        SERVERS.start(directory);
+    }
+
+    @AfterAll
+    static void stop() {
+        SERVERS.close();
+    }
+
+    @AfterEach
+    void serversStillWork() throws IOException {
+        SERVERS.assertServing(SERVERS.router);
+    }
+
+    @Test
+    void anUpdateThatMultipliesItsInputFailsAndChangesNothing() throws IOException {
+        String arrays = "{a: [" + "{},".repeat(5_000) + "], b: [" + "[],".repeat(200) + "]}";
+        run("{insert: 'arrays', documents: [" + arrays + "]}");
+        for (String update : List.of(
+                "{$set: {'a.$[]': '" + TEXT + "'}}",
+                "{$set: {'b.$[].1400000': 1}}",
+                "{$push: {'a.$[].x': {$each: [" + "1,".repeat(50_000) + "]}}}")) {
+            assertThat(errors(update("arrays", update))).containsExactly(UPDATED_TOO_LARGE);
+        }
+        assertThat(errors(update("arrays", "{$set: {'a.$[]." + TEXT + "': 1}}")))
+                .containsExactly(EXCEEDED_MEMORY_LIMIT);
+        assertThat(run("{count: 'arrays', query: " + arrays + "}").get("n")).isEqualTo(new BsonInt32(1));
+        assertThat(update("arrays", "{$push: {'b.$[]': {$each: ['" + TEXT + "', 1], $slice: -1}}}")
+                        .get("nModified"))
+                .isEqualTo(new BsonInt32(1));
+    }
+
+    @Test
+    void updatingTooManySubdocumentsFails() throws IOException {
+        run("{insert: 'wide', documents: [{a: [" + "{x: 1},".repeat(800_000) + "]}]}");
+        assertThat(errors(update("wide", "{$inc: {'a.$[].x': 1}}"))).containsExactly(EXCEEDED_MEMORY_LIMIT);
+    }
+
+    @Test
+    void concurrentBatchesReportEveryError() throws Exception {
+        run("{create: 'invalid', validator: {g: '" + TEXT + "'}}");
+        Callable<List<Integer>> insert =
+                () -> errors(run("{insert: 'invalid', ordered: false, documents: [" + "{},".repeat(200) + "]}"));
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Future<List<Integer>> codes : threads.invokeAll(Collections.nCopies(12, insert))) {
+                assertThat(codes.get()).hasSize(200).containsOnly(121);
+            }
+        }
+    }
+
+    @Test
+    void aBulkWriteRepeatsALongErrorForEveryOperation() throws IOException {
+        String operations = "{delete: 0, filter: {}},".repeat(90_000);
+        RawDocument reply =
+                run("{bulkWrite: 1, $db: 'admin', nsInfo: [{ns: 'd.c'}], errorsOnly: true, ordered: false, let: {a: {$"
+                        + "x".repeat(9_000) + ": 1}}, ops: [" + operations + "]}");
+        assertThat(reply.get("nErrors")).isEqualTo(new BsonInt32(90_000));
+    }
+
+    @Test
+    void upsertsStopWhenTheirIdsFitInNoReply() throws IOException {
+        String statements = join(
+                2_000, i -> "{q: {k: " + i + "}, u: [{$set: {_id: {$concat: ['" + i + "', '$$s']}}}], upsert: true}");
+        run("{createIndexes: 'ids', indexes: [{key: {k: 1}, name: 'k'}]}");
+        assertThat(code(send("{update: 'ids', let: {s: '" + TEXT + "'}, updates: [" + statements + "]}")))
+                .isEqualTo(10334);
+    }
+
+    @Test
+    void aWildcardIndexRejectsManyFieldsUnderALongName() throws IOException {
+        run("{createIndexes: 'wild', indexes: [{key: {'$**': 1}, name: 'w'}]}");
+        String fields = join(5_000, i -> "f" + i + ": 1");
+        assertThat(errors(run("{insert: 'wild', documents: [{" + TEXT + ": {" + fields + "}}]}")))
+                .containsExactly(EXCEEDED_MEMORY_LIMIT);
+    }
+
+    @Test
+    void documentsWithLargeKeysAreUpdatedAndDeletedInParts() throws IOException {
+        run("{createIndexes: 'keys', indexes: [{key: {a: 1, s: 1}, name: 'k'}]}");
+        String document = "{a: [" + join(500, Integer::toString) + "]},";
+        run("{insert: 'keys', documents: [" + document.repeat(20) + "]}");
+        assertThat(update("keys", "{$set: {s: '" + "x".repeat(10_000) + "'}}").get("nModified"))
+                .isEqualTo(new BsonInt32(20));
+        assertThat(run("{delete: 'keys', deletes: [{q: {}, limit: 0}]}").get("n"))
+                .isEqualTo(new BsonInt32(20));
+    }
+
+    private static RawDocument update(String collection, String update) throws IOException {
+        return run("{update: '" + collection + "', updates: [{q: {}, multi: true, u: " + update + "}]}");
+    }
+
+    private static RawDocument run(String json) throws IOException {
+        RawDocument reply = send(json);
+        assertThat(code(reply)).as("%s", reply.get("errmsg")).isZero();
+        return reply;
+    }
+
+    private static RawDocument send(String json) throws IOException {
+        try (WireClient client = new WireClient(SERVERS.router, "root")) {
+            return client.send(command(json));
+        }
+    }
+
+    private static List<Integer> errors(RawDocument reply) {
+        return reply.toBson().getArray("writeErrors", new BsonArray()).stream()
+                .map(error -> error.asDocument().getInt32("code").getValue())
+                .toList();
+    }
+
+    private static String join(int count, IntFunction<String> element) {
+        return IntStream.range(0, count).mapToObj(element).collect(Collectors.joining(","));
+    }
+}
