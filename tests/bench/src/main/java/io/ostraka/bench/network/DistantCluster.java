@@ -103,6 +103,7 @@ final class DistantCluster {
         Random random = new Random(1);
         List<Document> data =
                 IntStream.range(0, documents).mapToObj(id -> event(id, random)).toList();
+        warmUp(data);
         time("insert " + documents + " documents of 1 KB", () -> events.insertMany(data));
         latency(1);
         latency(16);
@@ -136,6 +137,15 @@ final class DistantCluster {
                 "each write is stored once");
         Check.that(terms.equals(terms()), "no election happens without a failure");
         System.out.println("No election, and each write is stored once");
+    }
+
+    /** Loads and drops the same data, so that code is compiled and congestion windows are open. */
+    private void warmUp(List<Document> data) {
+        MongoCollection<Document> scratch = client.getDatabase("d").getCollection("scratch");
+        for (int round = 0; round < 2; round++) {
+            scratch.insertMany(data);
+            scratch.drop();
+        }
     }
 
     /** Half of each document is incompressible. */

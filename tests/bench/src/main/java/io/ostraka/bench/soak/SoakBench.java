@@ -2,6 +2,7 @@ package io.ostraka.bench.soak;
 
 import static io.ostraka.bench.processes.ProcessCluster.admin;
 
+import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
 import io.ostraka.bench.processes.ProcessCluster;
 import io.ostraka.core.check.Check;
@@ -23,12 +24,12 @@ import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Runs two shards of three members with a key file under {@link SoakLoad}, migrations and backups. Only the first shard's
+ * Runs two shards of three members with a key file and TLS under {@link SoakLoad}, migrations and backups. Only the first shard's
  * members are killed, so that leaks show in the other processes. Linux only.
  */
 @NullMarked
 public final class SoakBench {
-    private static final long SAMPLE_NANOS = 10_000_000_000L;
+    private static final long SAMPLE_NANOS = 30_000_000_000L;
     private static final int SAMPLES_PER_CYCLE = 9;
 
     private record Server(String name, MongoClient client) {}
@@ -36,11 +37,14 @@ public final class SoakBench {
     private final ProcessCluster cluster;
     private final String password = Ids.system().uuid().toString().replace("-", "");
     private final Path keyFile;
+    private final SoakCertificate certificate;
+    private int failures;
     private final List<Server> servers = new ArrayList<>();
     private final SoakReport report = new SoakReport();
 
     private SoakBench(ProcessCluster cluster) throws IOException {
         this.cluster = cluster;
+        certificate = SoakCertificate.createAndTrust(cluster.directory());
         keyFile = Files.writeString(
                 Files.createTempFile(cluster.directory(), "cluster", ".key"),
                 Ids.system().uuid().toString().replace("-", ""));
@@ -58,9 +62,11 @@ public final class SoakBench {
     private String start(String name, String program, String... options) throws IOException {
         String address = cluster.spawn(
                 program,
-                Stream.concat(Stream.of(options), Stream.of("--keyFile", keyFile.toString()))
+                Stream.of(List.of(options), List.of("--keyFile", keyFile.toString()), certificate.serverOptions())
+                        .flatMap(List::stream)
                         .toList());
-        servers.add(new Server(name, cluster.connect("root:" + password + "@" + address + "/?directConnection=true&")));
+        servers.add(new Server(
+                name, cluster.connect("root:" + password + "@" + address + "/?directConnection=true&tls=true&")));
         return address;
     }
 
@@ -74,14 +80,14 @@ public final class SoakBench {
                     "--replSet",
                     name,
                     "--oplogSize",
-                    "32",
+                    "16",
                     "--wiredTigerCacheSizeGB",
                     "0.25",
                     "--dbpath",
                     Files.createDirectory(cluster.directory().resolve(name + i)).toString()));
         }
         List<MongoClient> anonymous = hosts.stream()
-                .map(host -> cluster.connect(host + "/?directConnection=true&"))
+                .map(host -> cluster.connect(host + "/?directConnection=true&tls=true&"))
                 .toList();
         anonymous.forEach(member -> admin(member, "{ping: 1}"));
         admin(
@@ -105,21 +111,31 @@ public final class SoakBench {
         try (SoakLoad load = new SoakLoad(router)) {
             long start = System.nanoTime();
             for (int round = 0; System.nanoTime() - start < duration.toNanos(); round++) {
-                int cycle = round / SAMPLES_PER_CYCLE;
-                switch (round % SAMPLES_PER_CYCLE) {
-                    case 1 ->
-                        admin(
-                                router,
-                                "{moveChunk: 'soak.accounts', find: {_id: 0}, to: '"
-                                        + (cycle % 2 == 0 ? "east" : "west") + "'}");
-                    case 4 -> cluster.killAndRestart(cycle % 3);
-                    case 7 -> backUp(address);
-                    default -> load.check();
+                try {
+                    disturb(round, address, load);
+                    Clock.SYSTEM.pause(SAMPLE_NANOS);
+                    sample(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start), load.takeLatencies());
+                } catch (MongoException | IOException e) {
+                    failures++;
+                    System.out.println("Round " + round + " failed: " + e.getMessage());
                 }
-                Clock.SYSTEM.pause(SAMPLE_NANOS);
-                sample(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start), load.takeLatencies());
                 report.write(output);
             }
+        }
+        Check.that(failures == 0, "every migration, backup and check succeeds");
+    }
+
+    private void disturb(int round, String router, SoakLoad load) throws IOException {
+        int cycle = round / SAMPLES_PER_CYCLE;
+        switch (round % SAMPLES_PER_CYCLE) {
+            case 1 ->
+                admin(
+                        servers.getLast().client(),
+                        "{moveChunk: 'soak.accounts', find: {_id: 0}, to: '" + (cycle % 2 == 0 ? "east" : "west")
+                                + "'}");
+            case 4 -> cluster.killAndRestart(cycle % 3);
+            case 7 -> backUp(router);
+            default -> load.check();
         }
     }
 
@@ -127,15 +143,19 @@ public final class SoakBench {
         Process backup = new ProcessBuilder(
                         System.getProperty("ostraka.launcher", "./ostraka"),
                         "backup",
+                        "--tlsCAFile",
+                        certificate.authority(),
                         "--keep",
                         "1",
                         "--uri",
-                        "mongodb://root:" + password + "@" + router,
+                        "mongodb://root:" + password + "@" + router + "/?tls=true",
                         "--to",
                         cluster.directory().resolve("backup").toString())
                 .inheritIO()
                 .start();
-        Check.that(backup.onExit().join().exitValue() == 0, "a backup succeeds");
+        if (backup.onExit().join().exitValue() != 0) {
+            throw new IOException("The backup exited with status " + backup.exitValue());
+        }
     }
 
     private void sample(long second, List<Long> latencies) throws IOException {

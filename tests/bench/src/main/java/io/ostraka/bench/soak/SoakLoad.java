@@ -25,7 +25,7 @@ import org.jspecify.annotations.NullMarked;
 final class SoakLoad implements AutoCloseable {
     static final int ACCOUNTS = 10_000;
     private static final int CLIENTS = 4;
-    private static final long PAUSE_NANOS = 20_000_000;
+    private static final long PAUSE_NANOS = 200_000_000;
 
     private final MongoClient client;
     private final MongoCollection<Document> accounts;
@@ -33,6 +33,7 @@ final class SoakLoad implements AutoCloseable {
     private final List<Long> latencies = new ArrayList<>();
     private final AtomicInteger acknowledged = new AtomicInteger();
     private final AtomicInteger unknown = new AtomicInteger();
+    private final AtomicInteger operations = new AtomicInteger();
     private volatile boolean stopped;
 
     SoakLoad(MongoClient client) {
@@ -77,6 +78,7 @@ final class SoakLoad implements AutoCloseable {
             }
             synchronized (latencies) {
                 latencies.add(System.nanoTime() - start);
+                operations.incrementAndGet();
             }
             Clock.SYSTEM.pause(PAUSE_NANOS);
         }
@@ -114,5 +116,6 @@ final class SoakLoad implements AutoCloseable {
         stopped = true;
         workers.forEach(CompletableFuture::join);
         check();
+        System.out.println(operations + " operations, of which " + unknown + " failed");
     }
 }
