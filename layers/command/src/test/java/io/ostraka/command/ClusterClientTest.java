@@ -101,6 +101,19 @@ class ClusterClientTest {
     }
 
     @Test
+    void occasionalRequestsShareOneConnection() throws IOException {
+        try (EchoServer echo = new EchoServer();
+                ClusterClient client = client(echo, "socket")) {
+            for (int i = 0; i < 20; i++) {
+                assertThat(isAnsweredByReader(client, echo)).isFalse();
+            }
+            assertThat(client.connections().values())
+                    .extracting(ClusterClient.Connections::created)
+                    .containsExactly(1L);
+        }
+    }
+
+    @Test
     void aPoolOfOneWorkerGoesOnWhileItWaits() throws Exception {
         try (EchoServer echo = new EchoServer();
                 ClusterClient client = client(echo, "socket alone");

@@ -166,8 +166,13 @@ public final class ChangeStream implements OpenCursor {
         if (failed.isPresent()) {
             return position.time();
         }
-        try (View view = views.open();
-                EventLog log = new EventLog(view, position, finalTime(view))) {
+        try (View view = views.open()) {
+            return Long.compareUnsigned(view.time(), position.time()) < 0 ? view.time() : read(view, operation);
+        }
+    }
+
+    private long read(View view, Operation operation) {
+        try (EventLog log = new EventLog(view, position, finalTime(view))) {
             checkKept(view);
             for (EventLog.Entry entry = log.next(); entry != null; entry = log.next()) {
                 operation.checkAlive();

@@ -151,7 +151,9 @@ public final class ClusterStream implements OpenCursor {
         Optional<ShardFeed> first = feeds.stream()
                 .filter(feed -> feed.peek() != null || feed.isOver())
                 .min(Comparator.comparing(ClusterStream::place));
-        return first.filter(candidate -> feeds.stream().noneMatch(feed -> isBehind(feed, place(candidate))));
+        return first.map(ClusterStream::place)
+                .filter(next -> feeds.stream().noneMatch(feed -> isBehind(feed, next)))
+                .flatMap(_ -> first);
     }
 
     private static ResumeToken place(ShardFeed feed) {
@@ -218,13 +220,18 @@ public final class ClusterStream implements OpenCursor {
         Optional<ResumeToken> earliest =
                 feeds.stream().flatMap(feed -> feed.next().stream()).min(Comparator.naturalOrder());
         long latest = latest();
-        long nanos = nanosAtMost;
         if (earliest.isPresent()) {
-            feeds.stream().filter(feed -> isBehind(feed, earliest.get())).forEach(feed -> feed.reach(latest));
-            nanos = Math.min(nanos, ShardFeed.REACH_PAUSE_NANOS);
-        }
-        if (answers.length > 0) {
-            boolean unused = operation.waitFor(CompletableFuture.anyOf(answers), nanos);
+            List<ShardFeed> behind = feeds.stream()
+                    .filter(feed -> isBehind(feed, earliest.get()))
+                    .toList();
+            behind.forEach(feed -> feed.reach(latest));
+            // The event needs all of them. Waking for each reply would take quadratic time.
+            var _ = operation.waitFor(
+                    CompletableFuture.allOf(
+                            behind.stream().map(ShardFeed::answer).toArray(CompletableFuture<?>[]::new)),
+                    Math.min(nanosAtMost, ShardFeed.REACH_PAUSE_NANOS));
+        } else if (answers.length > 0) {
+            var _ = operation.waitFor(CompletableFuture.anyOf(answers), nanosAtMost);
         }
         feeds.forEach(ShardFeed::check);
     }

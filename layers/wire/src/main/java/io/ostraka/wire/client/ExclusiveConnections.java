@@ -18,6 +18,11 @@ final class ExclusiveConnections {
     private static final Logger LOG = LoggerFactory.getLogger("NETWORK");
     private static final long RESTS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** A connection costs the peer a thread, so only this many requests within the window justify the first. */
+    private static final int MIN_REQUESTS = 32;
+
+    private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final String address;
     private final ClusterClient.Parts parts;
     private final Deque<ExclusiveConnection> idle = new ConcurrentLinkedDeque<>();
@@ -29,11 +34,14 @@ final class ExclusiveConnections {
     private volatile long triesFrom;
 
     private volatile boolean closed;
+    private long windowStart;
+    private int windowRequests;
 
     ExclusiveConnections(String address, ClusterClient.Parts parts) {
         this.address = address;
         this.parts = parts;
         triesFrom = parts.clock().nanos();
+        windowStart = triesFrom;
     }
 
     /** An idle one for the caller alone, who gives it back. @param beside the shared connection to the same process */
@@ -48,11 +56,21 @@ final class ExclusiveConnections {
         int now = count.get();
         if (now < parts.limits().exclusivePerPeer()
                 && !closed
+                && (now > 0 || isUsedOften())
                 && parts.clock().nanos() - triesFrom >= 0
                 && count.compareAndSet(now, now + 1)) {
             Thread.ofVirtual().name("connects to " + address).start(() -> make(beside));
         }
         return Optional.empty();
+    }
+
+    private synchronized boolean isUsedOften() {
+        long now = parts.clock().nanos();
+        if (now - windowStart > WINDOW_NANOS) {
+            windowStart = now;
+            windowRequests = 0;
+        }
+        return ++windowRequests >= MIN_REQUESTS;
     }
 
     private void make(PeerConnection beside) {

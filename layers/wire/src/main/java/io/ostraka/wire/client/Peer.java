@@ -43,11 +43,22 @@ final class Peer {
     }
 
     PeerConnection.Sent send(RawDocument body, Map<String, List<RawDocument>> sequences, Deadline deadline) {
-        Slot slot = slots.get(Math.floorMod(turn.getAndIncrement(), slots.size()));
+        Slot slot = nextSlot();
         long began = parts.clock().nanos();
         PeerConnection connection = slot.connection(address, parts, readers, deadline);
         waits.waited(parts.clock().nanos() - began);
         return connection.send(body, sequences);
+    }
+
+    /** Prefers the first idle slot, so that processes that seldom communicate need one connection. */
+    private Slot nextSlot() {
+        for (Slot slot : slots) {
+            if (!slot.connecting.isLocked()
+                    && slot.standing().filter(PeerConnection::isBusy).isEmpty()) {
+                return slot;
+            }
+        }
+        return slots.get(Math.floorMod(turn.getAndIncrement(), slots.size()));
     }
 
     /**
