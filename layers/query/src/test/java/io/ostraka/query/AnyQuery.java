@@ -21,7 +21,7 @@ import org.bson.types.Decimal128;
 
 /** Random documents, filters and sorts over few fields and few values, from a seed. */
 public final class AnyQuery {
-    private static final List<String> PATHS = List.of("a", "b", "c", "a.b", "b.a", "a.0", "a.b.c", "c.a");
+    private static final List<String> PATHS = List.of("a", "b", "c", "a.b", "a.c", "b.a", "a.0", "a.b.c", "c.a");
 
     private final Random random;
 

@@ -68,4 +68,9 @@ public record KeyString(byte[] bytes, byte[] typeBits) implements Comparable<Key
     public String toString() {
         return HexFormat.of().formatHex(bytes);
     }
+
+    /** Returns the offset that follows the value at {@code start} in a key's bytes, without decoding it. */
+    public static int valueEnd(byte[] key, int start, boolean descending) {
+        return KeyStringReader.valueEnd(key, start, descending);
+    }
 }

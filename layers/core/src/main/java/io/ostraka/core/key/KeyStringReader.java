@@ -57,6 +57,86 @@ final class KeyStringReader {
         return values;
     }
 
+    static int valueEnd(byte[] bytes, int start, boolean descending) {
+        KeyStringReader reader = new KeyStringReader(bytes, new byte[0]);
+        reader.at = start;
+        reader.invert = (byte) (descending ? 0xFF : 0);
+        reader.skipValue();
+        return reader.at;
+    }
+
+    private void skipValue() {
+        int code = next();
+        switch (code) {
+            case KeyCode.MIN_KEY,
+                    KeyCode.UNDEFINED,
+                    KeyCode.NULL,
+                    KeyCode.MAX_KEY,
+                    KeyCode.ZERO,
+                    KeyCode.NAN,
+                    KeyCode.NEGATIVE_INFINITE,
+                    KeyCode.POSITIVE_INFINITE -> {}
+            case KeyCode.STRING, KeyCode.CODE -> skipText();
+            case KeyCode.DOCUMENT -> {
+                while (next() != 0) {
+                    skipName();
+                    skipValue();
+                }
+            }
+            case KeyCode.ARRAY -> {
+                while ((bytes[at] ^ invert) != 0) {
+                    skipValue();
+                }
+                at++;
+            }
+            case KeyCode.BINARY, KeyCode.DB_POINTER -> {
+                int size = (int) bigEndian(4);
+                at += code == KeyCode.BINARY ? size + 1 : size;
+            }
+            case KeyCode.OBJECT_ID -> at += 12;
+            case KeyCode.BOOLEAN -> at++;
+            case KeyCode.DATE, KeyCode.TIMESTAMP -> at += 8;
+            case KeyCode.REGEX -> {
+                skipName();
+                skipName();
+            }
+            case KeyCode.CODE_WITH_SCOPE -> {
+                skipText();
+                skipValue();
+            }
+            default -> skipNumber(code);
+        }
+    }
+
+    private void skipName() {
+        while (bytes[at] != invert) {
+            at++;
+        }
+        at++;
+    }
+
+    private void skipText() {
+        skipName();
+        while (at < bytes.length && (bytes[at] ^ invert) == (byte) 0xFF) {
+            skipName();
+        }
+    }
+
+    private void skipNumber(int code) {
+        byte before = invert;
+        boolean negative = code < KeyCode.ZERO;
+        invert ^= (byte) (negative ? 0xFF : 0);
+        if (code == KeyCode.NEGATIVE_LARGE
+                || code == KeyCode.POSITIVE_LARGE
+                || (bigEndian(negative ? KeyCode.NEGATIVE_WHOLE - code : code - KeyCode.POSITIVE_WHOLE) & 1) == 1) {
+            at += 8;
+            if (next() != 0) {
+                at += 2 + 15;
+            }
+        }
+        invert = before;
+    }
+
     private int next() {
         return (bytes[at++] ^ invert) & 0xFF;
     }

@@ -69,6 +69,10 @@ class KeyStringTest {
         List<BsonValue> restored =
                 KeyString.builder().add(a, down).add(b, !down).build().decode(down, !down);
         assertThat(restored).isEqualTo(List.of(a, b));
+        byte[] key = KeyString.builder().add(a, down).add(b, !down).build().bytes();
+        int first = KeyString.valueEnd(key, 0, down);
+        assertThat(first).isEqualTo(KeyString.of(a).bytes().length - 1);
+        assertThat(KeyString.valueEnd(key, first, !down)).isEqualTo(key.length - 1);
     }
 
     @Property(tries = 5_000)

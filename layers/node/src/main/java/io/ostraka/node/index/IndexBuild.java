@@ -1,12 +1,15 @@
 package io.ostraka.node.index;
 
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationStats;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.WriteParts;
+import io.ostraka.query.index.Multikey;
 import io.ostraka.storage.RecordWatch;
 import org.jspecify.annotations.NullMarked;
 
@@ -39,15 +42,22 @@ final class IndexBuild {
     }
 
     void run() {
+        boolean tracked =
+                DataFormat.VERSIONED_PROPOSALS.isAllowedIn(parts.format().getAsInt());
         CollectionEntry collection = IndexWriter.target(parts.views().catalog(), namespace);
-        scanned = IndexWriter.find(collection, ident).scanned();
+        IndexEntry index = IndexWriter.find(collection, ident);
+        scanned = index.scanned();
         while (!ended) {
             try (RecordWatch watch = parts.views().watchRecords(collection);
                     EntrySorter sorter = new EntrySorter(parts.spill(), RUN_BYTES)) {
                 scan(sorter);
                 sorter.finish();
                 new IndexLoader(parts, namespace, ident, sorter, watch, operation)
-                        .run(new CatalogChange.AddMultikey(collection.ident(), ident, multikey, scanned));
+                        .run(new CatalogChange.AddMultikey(
+                                collection.ident(),
+                                ident,
+                                tracked ? Multikey.tracked(index.definition(), index.multikey(), multikey) : multikey,
+                                scanned));
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.ostraka.node.view;
 
+import io.ostraka.query.column.BlockSummary;
 import io.ostraka.query.column.MeasurementBlock;
 import io.ostraka.storage.BlockVersion;
 import java.util.HashMap;
@@ -9,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
-/** A member's blocks of time series columns, bounded in bytes, with LRU eviction. Thread-safe. */
+/** A member's columns and summaries of time series blocks, bounded in bytes, with LRU eviction. Thread-safe. */
 @NullMarked
 final class BlockCache {
 
@@ -17,12 +18,14 @@ final class BlockCache {
     private static final int MAX_ACCOUNTS = 1_024;
 
     /** A block is cached once for each set of fields, because one unsuitable field must not affect other queries. */
-    record Key(int ident, long block, Set<String> fields) {}
+    record Key(int ident, long block, Set<String> fields, boolean summary) {}
 
     /** A block at a version. It has no columns if its documents do not fit into any. */
-    record Entry(BlockVersion version, Optional<MeasurementBlock> columns) {
+    record Entry(BlockVersion version, Optional<MeasurementBlock> columns, BlockSummary summary) {
         long bytes() {
-            return ENTRY_OVERHEAD_BYTES + columns.map(MeasurementBlock::bytes).orElse(0L);
+            return ENTRY_OVERHEAD_BYTES
+                    + summary.bytes()
+                    + columns.map(MeasurementBlock::bytes).orElse(0L);
         }
     }
 

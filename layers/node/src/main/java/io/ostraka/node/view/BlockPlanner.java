@@ -10,19 +10,13 @@ import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.storage.BlockVersion;
-import io.ostraka.storage.RecordStore;
-import io.ostraka.storage.Rows;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** Decides whether a pipeline's leading {@code $group} runs on blocks of time series columns. See decision 31. */
 @NullMarked
 final class BlockPlanner {
-
-    private static final int MIN_DOCUMENTS = 2 * BlockVersion.RECORDS;
-
-    /** If fewer than one in this many record numbers are in use, most blocks would be empty. */
-    private static final int MAX_SPARSENESS = 16;
 
     /** An index entry and its fetch cost as much as scanning this many documents. */
     private static final int DOCUMENTS_PER_FETCH = 4;
@@ -58,28 +52,26 @@ final class BlockPlanner {
         return BlockQuery.of(TimeSeries.of(collection.options().getDocument("timeseries")), query.filter(), group)
                 .flatMap(planner::cover)
                 .filter(planner::isCheaper)
-                .map(plan -> new PipelinePlan(
-                        plan,
-                        new Pipeline(rest.stages().subList(1, rest.stages().size()))));
+                .map(plan -> {
+                    view.scanned(collection, false);
+                    return new PipelinePlan(
+                            plan,
+                            new Pipeline(rest.stages().subList(1, rest.stages().size())));
+                });
     }
 
     /** Returns a plan for all blocks, if they fit into the cache. */
     private Optional<PlanNode.BlockGroup> cover(BlockQuery query) {
         long documents = view.totals(collection).owned();
-        if (documents < MIN_DOCUMENTS
-                || MeasurementBlock.estimateBytes(documents, query.fields().size())
+        if (MeasurementBlock.estimateBytes(documents, query.fields().size())
                         > view.blocks().capacity() / 2
                 || !view.hasNoOrphans(collection)) {
             return Optional.empty();
         }
-        try (Rows rows = view.records(collection)) {
-            long first = rows.first() ? RecordStore.recordId(rows.key()).number() : 0;
-            long last = rows.last() ? RecordStore.recordId(rows.key()).number() : 0;
-            return last - first > MAX_SPARSENESS * documents
-                    ? Optional.empty()
-                    : Optional.of(
-                            new PlanNode.BlockGroup(query, first / BlockVersion.RECORDS, last / BlockVersion.RECORDS));
-        }
+        List<Long> blocks = new CollectionBlocks(view, collection, false).numbers();
+        return blocks.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new PlanNode.BlockGroup(query, blocks.getFirst(), blocks.getLast()));
     }
 
     /** Blocks replace every collection scan, and an index plan once such plans have done the work of building them. */
@@ -91,7 +83,7 @@ final class BlockPlanner {
         if (leaf instanceof PlanNode.CollectionScan) {
             return true;
         }
-        CollectionBlocks blocks = new CollectionBlocks(view, collection.ident());
+        CollectionBlocks blocks = new CollectionBlocks(view, collection, false);
         long series = 0;
         long uncached = 0;
         for (long block = plan.first(); block <= plan.last(); block++) {

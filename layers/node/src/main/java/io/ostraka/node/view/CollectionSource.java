@@ -131,15 +131,20 @@ public final class CollectionSource implements TailedSource {
 
     @Override
     public Walk<Stored> recordsAfter(Optional<RecordId> last) {
-        RecordScan scan = new RecordScan(
-                view.store(),
-                new RecordStore(collection.ident()),
-                last.map(RecordId::number).orElse(0L));
+        return recordsBetween(last.map(RecordId::number).orElse(0L), Long.MAX_VALUE);
+    }
+
+    /** Scans the records between two numbers, both excluded. */
+    Walk<Stored> recordsBetween(long after, long before) {
+        RecordScan scan = new RecordScan(view.store(), new RecordStore(collection.ident()), after);
         return new Walk<>() {
             @Override
             public Stored next() {
                 byte[] document = scan.next();
-                return document == null ? null : new Stored(scan.id(), sampler.examined(RawDocument.of(document)));
+                return document == null
+                                || (before != Long.MAX_VALUE && scan.id().number() >= before)
+                        ? null
+                        : new Stored(scan.id(), sampler.examined(RawDocument.of(document)));
             }
 
             @Override
@@ -183,9 +188,8 @@ public final class CollectionSource implements TailedSource {
 
     @Override
     public Optional<BlockSource> blocks() {
-        if (counted) {
-            view.scanned(collection, false);
-        }
-        return Optional.of(new CollectionBlocks(view, collection.ident()));
+        return collection.isTimeSeries() && !view.store().isLayered(collection.ident())
+                ? Optional.of(new CollectionBlocks(view, collection, counted))
+                : Optional.empty();
     }
 }

@@ -2,6 +2,8 @@ package io.ostraka.node.view;
 
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.query.execute.AdaptivePlan;
+import io.ostraka.query.execute.Source;
 import io.ostraka.query.execute.Trial;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.plan.PlanCache;
@@ -13,73 +15,85 @@ import io.ostraka.query.run.RunContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The plan a query is run by. Where there are several the one that won the trial of the last query of this shape, if it has
- * not become a bad one since; else there is a trial.
+ * The plan that a query starts with: the only one, the cached winner for its shape, or the winner of a new trial.
  *
- * @param plan the plan
- * @param rejected the others
- * @param cached how it was found in the cache, for who finds out what it costs now
- * @param indexFilterSet whether an operator has said which indexes it may use
+ * @param alternatives the rejected plans, which can take over while the query runs
+ * @param indexFilterSet whether an index filter restricted the candidates
  */
-public record PlanChoice(
-        PlanNode plan, List<PlanNode> rejected, Optional<PlanCache.Cached> cached, boolean indexFilterSet) {
-    public PlanChoice {
-        rejected = List.copyOf(rejected);
-    }
-
+public record PlanChoice(PlanNode plan, Optional<AdaptivePlan.Alternatives> alternatives, boolean indexFilterSet) {
     /** A plan without alternatives. */
     public static PlanChoice only(PlanNode plan) {
-        return new PlanChoice(plan, List.of(), Optional.empty(), false);
+        return new PlanChoice(plan, Optional.empty(), false);
+    }
+
+    public List<PlanNode> rejected() {
+        return alternatives.map(AdaptivePlan.Alternatives::plans).orElse(List.of());
     }
 
     PlanChoice filtered() {
-        return new PlanChoice(plan, rejected, cached, true);
+        return new PlanChoice(plan, alternatives, true);
     }
 
-    /** @param plans at least one, the likeliest first */
+    /** Chooses among at least one plan, the likeliest first. */
     static PlanChoice of(
-            List<PlanNode> plans, FindQuery query, View view, ReadableCollection collection, RunContext context) {
+            List<PlanNode> plans,
+            FindQuery query,
+            View view,
+            ReadableCollection collection,
+            RunContext context,
+            boolean useCache) {
         if (plans.size() == 1) {
             return only(plans.getFirst());
         }
-        QueryShape shape = QueryShape.of(query);
         List<Long> indexes = new ArrayList<>(collection.indexes().size());
         for (IndexEntry index : collection.indexes()) {
             indexes.add(2L * index.ident() + (index.definition().hidden() ? 1 : 0));
         }
-        Optional<PlanCache.Cached> cached = view.plans().find(collection.ident(), indexes, shape);
-        if (cached.isPresent()) {
-            for (PlanNode plan : plans) {
-                if (PlanPrinter.isSameForm(plan, cached.get().form())) {
-                    return new PlanChoice(plan, without(plans, plan), cached, false);
-                }
+        CacheSlot slot = new CacheSlot(
+                view.plans(), collection.ident(), indexes, QueryShape.of(query), query, context.nowMillis());
+        Source source = new CollectionSource(view, collection, false);
+        Optional<PlanCache.Cached> cached =
+                useCache ? view.plans().find(collection.ident(), indexes, slot.shape) : Optional.empty();
+        for (int i = 0; cached.isPresent() && i < plans.size(); i++) {
+            if (PlanPrinter.isSameForm(plans.get(i), cached.get().form())) {
+                return slot.choice(plans, plans.get(i), source, cached.get().expectedSteps());
             }
         }
-        Trial.Score best = Trial.of(plans, new CollectionSource(view, collection, false), context)
-                .best();
-        if (PlanMemory.printedBytes(List.of(best.plan()), PlanCache.ENTRY_BYTES_MAX) > PlanCache.ENTRY_BYTES_MAX) {
-            return new PlanChoice(best.plan(), without(plans, best.plan()), Optional.empty(), false);
-        }
-        PlanCache.Cached won = new PlanCache.Cached(
-                collection.ident(),
-                indexes,
-                shape,
-                best.plan(),
-                best.works(),
-                best.returned(),
-                context.nowMillis(),
-                PlanPrinter.explain(best.plan()),
-                query);
-        view.plans().put(won);
-        return new PlanChoice(best.plan(), without(plans, best.plan()), Optional.of(won), false);
+        Trial.Score best = Trial.of(plans, source, context).best();
+        slot.store(best);
+        return slot.choice(plans, best.plan(), source, new AtomicLong(best.works()));
     }
 
-    @SuppressWarnings("ReferenceEquality") // two plans may be alike
-    private static List<PlanNode> without(List<PlanNode> plans, PlanNode one) {
-        List<PlanNode> others = new ArrayList<>(plans);
-        others.removeIf(each -> each == one);
-        return others;
+    private record CacheSlot(
+            PlanCache cache, int collection, List<Long> indexes, QueryShape shape, FindQuery query, long nowMillis) {
+        @SuppressWarnings("ReferenceEquality") // Two plans can be equal.
+        PlanChoice choice(List<PlanNode> plans, PlanNode chosen, Source source, AtomicLong expectedSteps) {
+            List<PlanNode> others = new ArrayList<>(plans);
+            others.removeIf(each -> each == chosen);
+            return new PlanChoice(
+                    chosen,
+                    Optional.of(new AdaptivePlan.Alternatives(query, others, source, expectedSteps, this::store)),
+                    false);
+        }
+
+        void store(Trial.Score winner) {
+            if (PlanMemory.printedBytes(List.of(winner.plan()), PlanCache.ENTRY_BYTES_MAX)
+                    <= PlanCache.ENTRY_BYTES_MAX) {
+                cache.put(new PlanCache.Cached(
+                        collection,
+                        indexes,
+                        shape,
+                        winner.plan(),
+                        winner.works(),
+                        winner.returned(),
+                        nowMillis,
+                        PlanPrinter.explain(winner.plan()),
+                        query,
+                        new AtomicLong(winner.works())));
+            }
+        }
     }
 }

@@ -46,6 +46,8 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     private static final RawDocument NATURAL =
             new RawBuilder().put("$natural", 1).build();
 
+    private static final int MIN_SKIP_SCAN_DOCUMENTS = 1_000;
+
     /** Databases the server itself reads, with few documents. */
     private static final Set<String> OWN_DATABASES = Set.of("admin", "config", "local");
 
@@ -73,6 +75,15 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
 
     /** The plan on a collection, which leaves out what this shard does not own. */
     public PlanChoice choose(View view, ReadableCollection collection) {
+        return choose(view, collection, true);
+    }
+
+    /** Chooses by a trial with this query's values, whatever plan is cached. */
+    public PlanChoice chooseByTrial(View view, ReadableCollection collection) {
+        return choose(view, collection, false);
+    }
+
+    private PlanChoice choose(View view, ReadableCollection collection, boolean useCache) {
         FindQuery query = queryOn(collection);
         List<PlannedIndex> indexes = CollectionSource.indexes(collection);
         Optional<List<PlannedIndex>> set = set(collection, indexes);
@@ -82,23 +93,36 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
                 allowed.isPresent() ? query.unhinted() : query,
                 allowed.orElse(indexes),
                 mayAvoidFetching() && view.hasNoOrphans(collection) ? Optional.empty() : shardKey(collection),
-                context.limits());
-        PlanChoice choice = PlanChoice.of(plans, query, view, collection, context);
-        checkIndexed(choice, collection);
+                context.limits(),
+                () -> allowsSkipScan(view, collection));
+        PlanChoice choice = PlanChoice.of(indexed(plans, collection), query, view, collection, context, useCache);
         return allowed.isPresent() && set.isEmpty() ? choice.filtered() : choice;
     }
 
-    /** Where an operator wants to hear of queries that lack an index; those that want everything lack none. */
-    private void checkIndexed(PlanChoice choice, ReadableCollection collection) {
-        if (context.limits().indexedOnly()
-                && !query.filter().equals(Filter.EVERYTHING)
-                && !collection.namespace().isSystem()
-                && !OWN_DATABASES.contains(collection.namespace().database())
-                && PlanSummary.of(choice.plan()).contains("COLLSCAN")) {
+    /** Applications rely on the natural order of capped and clustered collections, and small ones gain nothing. */
+    private static boolean allowsSkipScan(View view, ReadableCollection collection) {
+        return !collection.options().containsKey("capped")
+                && !collection.isClustered()
+                && view.totals(collection).documents() >= MIN_SKIP_SCAN_DOCUMENTS;
+    }
+
+    /** Removes collection scans under {@code notablescan}, unless the query wants every document. */
+    private List<PlanNode> indexed(List<PlanNode> plans, ReadableCollection collection) {
+        if (!context.limits().indexedOnly()
+                || query.filter().equals(Filter.EVERYTHING)
+                || collection.namespace().isSystem()
+                || OWN_DATABASES.contains(collection.namespace().database())) {
+            return plans;
+        }
+        List<PlanNode> indexed = plans.stream()
+                .filter(plan -> !PlanSummary.of(plan).contains("COLLSCAN"))
+                .toList();
+        if (indexed.isEmpty()) {
             throw NO_QUERY_EXECUTION_PLANS.because(
                     "error processing query: ns=%s. No indexed plans available, and running with 'notablescan'",
                     collection.namespace());
         }
+        return indexed;
     }
 
     /** Runs it for the different values of a path; rows hold at least those. */
@@ -160,14 +184,8 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
             return openNatural(shown.get().source(view, query.filter()), collection);
         }
         PlanChoice choice = choose(view, collection);
-        Execution execution = Execution.open(choice.plan(), new CollectionSource(view, collection), context, told);
-        choice.cached()
-                .ifPresent(cached -> execution.whenClosed(counters -> {
-                    if (cached.isWorse(counters.keysExamined() + counters.docsExamined(), counters.returned())) {
-                        view.plans().remove(cached.collection(), cached.shape());
-                    }
-                }));
-        return execution;
+        return Execution.open(
+                choice.plan(), choice.alternatives(), new CollectionSource(view, collection), context, told);
     }
 
     /**

@@ -20,6 +20,7 @@ import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.Proposal;
 import io.ostraka.node.change.ProposalCodec;
+import io.ostraka.query.index.Multikey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -532,7 +533,12 @@ public final class ChangeList {
         }
         if ((keys.multikey() & ~keys.index().multikey()) != 0) {
             CatalogChange.AddMultikey mark = new CatalogChange.AddMultikey(
-                    collection.ident(), keys.index().ident(), keys.multikey());
+                    collection.ident(),
+                    keys.index().ident(),
+                    versioned
+                            ? Multikey.tracked(
+                                    keys.index().definition(), keys.index().multikey(), keys.multikey())
+                            : keys.multikey());
             if (multikeys.add(mark)) {
                 catalog(mark);
             }

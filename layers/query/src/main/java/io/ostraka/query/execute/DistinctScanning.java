@@ -3,9 +3,11 @@ package io.ostraka.query.execute;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
+import io.ostraka.query.index.IndexField;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.value.Values;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonArray;
@@ -14,7 +16,7 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Returns a row for each distinct value of an index's first field. */
+/** Returns a row for each distinct key prefix that ends with the wanted field. */
 @NullMarked
 final class DistinctScanning extends Operator {
     private final PlanNode.DistinctScan scan;
@@ -30,9 +32,15 @@ final class DistinctScanning extends Operator {
         this.source = source;
         this.context = context;
         this.counters = counters;
-        descending = scan.index().descending();
+        descending = Arrays.copyOf(
+                scan.index().descending(),
+                scan.bounds().over().stream().map(IndexField::path).toList().indexOf(scan.path()) + 1);
         entries = new SkippingScan(
-                source.entries(scan.index(), scan.bounds().ranges(), false, true), descending, false, counters);
+                source.entries(scan.index(), scan.bounds().ranges(), false, true),
+                scan.bounds(),
+                false,
+                context,
+                counters);
     }
 
     @Override
@@ -42,9 +50,9 @@ final class DistinctScanning extends Operator {
             counters.oneKey();
             BsonValue value = new KeyString(entry.key(), entry.typeBits())
                     .decode(descending)
-                    .getFirst();
+                    .getLast();
             if (!Values.isNullish(value) || isInDocument(value, entry)) {
-                entries.skipPrefix(List.of(value));
+                entries.skipPrefix(entry, descending.length);
                 return new Row(entry.id(), document(value));
             }
         }

@@ -11,22 +11,44 @@ import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.Work;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A plan being run. Pulled row by row by one thread at a time; must be closed. */
 public final class Execution implements AutoCloseable {
     private final Source.Walk<Row> rows;
-    private final PlanNode plan;
-    private final NodeCounters counters;
-    private Consumer<NodeCounters> whenClosed = _ -> {};
+    private final Source source;
+    private final Set<Metadata> told;
+    private volatile PlanNode plan;
+    private volatile NodeCounters counters;
     private volatile boolean closed;
 
-    private Execution(Source.Walk<Row> rows, PlanNode plan, NodeCounters counters) {
-        this.rows = rows;
-        this.plan = plan;
-        this.counters = counters;
+    private Execution(
+            PlanNode first,
+            Optional<AdaptivePlan.Alternatives> alternatives,
+            Source source,
+            RunContext context,
+            Set<Metadata> told) {
+        this.source = source;
+        this.told = told;
+        rows = alternatives.isPresent()
+                ? new AdaptivePlan(first, alternatives.get(), context, this::start)
+                : start(first, context);
+        context.interruption().began(work());
+    }
+
+    /** Opens a plan. Its counters include what the plan that it replaces has examined. */
+    private Source.Walk<Row> start(PlanNode next, RunContext context) {
+        NodeCounters fresh = new NodeCounters(next);
+        if (counters != null) {
+            fresh.addKeys(counters.keysExamined());
+            fresh.addDocuments(counters.docsExamined());
+        }
+        plan = next;
+        counters = fresh;
+        return new Opening(source, context, told, next instanceof PlanNode.FirstPerKey)
+                .open(next, fresh, Optional.empty());
     }
 
     /** Opens a plan. The source stays its owner's. */
@@ -40,13 +62,17 @@ public final class Execution implements AutoCloseable {
      * @param told what they tell beside scores and distances, which the plan knows of
      */
     public static Execution open(PlanNode plan, Source source, RunContext context, Set<Metadata> told) {
-        NodeCounters counters = new NodeCounters(plan);
-        Execution execution = new Execution(
-                new Opening(source, context, told, plan instanceof PlanNode.FirstPerKey).open(plan, counters),
-                plan,
-                counters);
-        context.interruption().began(execution.work());
-        return execution;
+        return open(plan, Optional.empty(), source, context, told);
+    }
+
+    /** Opens a plan that an alternative replaces if it proves much cheaper. */
+    public static Execution open(
+            PlanNode plan,
+            Optional<AdaptivePlan.Alternatives> alternatives,
+            Source source,
+            RunContext context,
+            Set<Metadata> told) {
+        return new Execution(plan, alternatives, source, context, told);
     }
 
     /** The next row, or null at the end. */
@@ -105,11 +131,6 @@ public final class Execution implements AutoCloseable {
         };
     }
 
-    /** Tells somebody, when this is closed, what it has done. */
-    public void whenClosed(Consumer<NodeCounters> listener) {
-        whenClosed = listener;
-    }
-
     private Work work() {
         return new Work() {
             @Override
@@ -143,15 +164,15 @@ public final class Execution implements AutoCloseable {
     public void close() {
         closed = true;
         rows.close();
-        whenClosed.accept(counters);
     }
 
     /** Opens operators, inputs first. */
     private record Opening(Source source, RunContext context, Set<Metadata> told, boolean skipsKeys) {
-        private Source.Walk<Row> open(PlanNode node, NodeCounters counters) {
+        private Source.Walk<Row> open(PlanNode node, NodeCounters counters, Optional<PlanNode.Sort> above) {
             List<Source.Walk<Row>> inputs = new ArrayList<>(1);
             for (PlanNode child : node.children()) {
-                inputs.add(open(child, counters.child(child)));
+                inputs.add(open(
+                        child, counters.child(child), node instanceof PlanNode.Sort sort ? Optional.of(sort) : above));
             }
             boolean keys = told.contains(Metadata.INDEX_KEY);
             Operator operator = switch (node) {
@@ -159,7 +180,9 @@ public final class Execution implements AutoCloseable {
                 case PlanNode.BlockGroup blocks ->
                     new BlockGrouping(blocks, source.blocks().orElseThrow(), context, counters);
                 case PlanNode.Eof _ -> new Operator.Nothing();
-                case PlanNode.CollectionScan scan -> new Scans.OfRecords(scan, source, context, counters);
+                case PlanNode.CollectionScan scan ->
+                    SummarizedScan.of(scan, above, source, context, counters)
+                            .orElseGet(() -> new Scans.OfRecords(scan, source, context, counters));
                 case PlanNode.IndexScan scan -> new Scans.OfEntries(scan, keys, skipsKeys, source, context, counters);
                 case PlanNode.FirstPerKey first -> new Operator.FirstPerKey(inputs.getFirst(), first.fields());
                 case PlanNode.DistinctScan scan -> new DistinctScanning(scan, source, context, counters);

@@ -73,6 +73,7 @@ final class Scans {
         private final SeenRecords seen;
 
         private final boolean skipsKeys;
+        private final KeyFilter keyFilter;
         private Source.Walk<Source.Entry> entries;
         private Source.Entry last;
 
@@ -92,7 +93,8 @@ final class Scans {
             super(List.of());
             this.scan = scan;
             this.keys = keys || scan.covered();
-            this.skipsKeys = skipsKeys;
+            this.skipsKeys = skipsKeys || BoundsChecker.isNeeded(scan.bounds());
+            this.keyFilter = scan.filter().isEverything() ? null : new KeyFilter(scan, context);
             this.source = source;
             this.context = context;
             this.counters = counters;
@@ -111,9 +113,10 @@ final class Scans {
                     if (ranges.isEmpty()) {
                         return null;
                     }
-                    entries = source.entries(scan.index(), ranges, scan.backwards(), keys || skipsKeys);
+                    entries = source.entries(
+                            scan.index(), ranges, scan.backwards(), keys || skipsKeys || keyFilter != null);
                     if (skipsKeys) {
-                        entries = new SkippingScan(entries, descending, scan.backwards(), counters);
+                        entries = new SkippingScan(entries, scan.bounds(), scan.backwards(), context, counters);
                     }
                 }
                 Source.Entry entry = entries.next();
@@ -122,7 +125,7 @@ final class Scans {
                 }
                 context.interruption().check();
                 counters.oneKey();
-                if (!repeats || seen.add(entry.id())) {
+                if ((keyFilter == null || keyFilter.test(entry)) && (!repeats || seen.add(entry.id()))) {
                     last = entry;
                     return new Row(entry.id(), keys ? document(scan.index(), entry) : RawDocument.EMPTY);
                 }
@@ -131,9 +134,12 @@ final class Scans {
 
         @Override
         public long skip(long count) {
+            if (repeats || keyFilter != null) {
+                return super.skip(count);
+            }
             // The first entry opens the scan.
-            long skipped = super.skip(repeats ? count : Math.min(1, count));
-            for (long step = repeats ? 0 : skipped; step > 0 && skipped < count; skipped += step) {
+            long skipped = super.skip(Math.min(1, count));
+            for (long step = skipped; step > 0 && skipped < count; skipped += step) {
                 context.interruption().check();
                 step = entries.skip(Math.min(SKIP_STEP, count - skipped));
                 counters.addKeys(step);
@@ -149,7 +155,7 @@ final class Scans {
                         .subList(0, fields);
                 // Documents with different values, such as undefined and null, can share these keys.
                 if (!Values.isNullish(prefix.getLast())) {
-                    skipping.skipPrefix(prefix);
+                    skipping.skipPrefix(last, fields);
                 }
             }
         }

@@ -5,7 +5,9 @@ import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.SpillSpace;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Finds out which of several plans does least: all of them may look at a few entries and documents, then at twice as many,
@@ -13,7 +15,7 @@ import java.util.List;
  */
 public final class Trial {
     /** Rows after which a plan has shown how good it is. */
-    private static final int ROWS_ENOUGH = 101;
+    static final int ROWS_ENOUGH = 101;
 
     /** Entries and documents that each plan may look at first, and at the end. */
     private static final long WORKS_FIRST = 64;
@@ -73,6 +75,15 @@ public final class Trial {
      */
     public static Outcome of(List<PlanNode> plans, Source source, RunContext context) {
         return new Trial(source, context).run(plans);
+    }
+
+    /** Returns the best of the plans that finish within a number of steps. */
+    static Optional<Score> within(long steps, List<PlanNode> plans, Source source, RunContext context) {
+        Trial trial = new Trial(source, context);
+        return plans.stream()
+                .map(plan -> trial.score(plan, steps))
+                .filter(Score::finished)
+                .min(Comparator.comparingLong(Score::works));
     }
 
     private Outcome run(List<PlanNode> plans) {

@@ -26,11 +26,13 @@ import org.bson.BsonValue;
  * missing, undefined for an empty array, each element of an array.
  */
 public final class FilterBounds {
+    private static final Intervals NULL = Intervals.of(Interval.point(BsonNull.VALUE));
+
     /**
      * Bounds of one path.
      *
      * @param intervals at least one key of every matching document is in these
-     * @param exact a document whose only key is in these matches, as far as this path goes
+     * @param exact a document that has a key in these matches, as far as this path goes
      */
     public record Bounds(Intervals intervals, boolean exact) {
         static final Bounds ALL = new Bounds(Intervals.ALL, false);
@@ -45,12 +47,25 @@ public final class FilterBounds {
      *     path may be met by different elements, and only one of them can bound the keys
      */
     public static Bounds of(Filter filter, FieldPath path, boolean single) {
+        return of(filter, path, single ? ArrayDepth.NONE : ArrayDepth.ANY);
+    }
+
+    /** How many arrays can lie on a path, one within another. */
+    public enum ArrayDepth {
+        NONE,
+        ONE,
+        ANY
+    }
+
+    /** Returns the bounds of a path. Below its only array, the conditions of one {@code $elemMatch} concern one value. */
+    public static Bounds of(Filter filter, FieldPath path, ArrayDepth depth) {
+        boolean single = depth == ArrayDepth.NONE;
         return switch (filter) {
             case Filter.And(var all) -> {
                 Bounds bounds = Bounds.ALL;
                 boolean first = true;
                 for (Filter part : all) {
-                    Bounds next = of(part, path, single);
+                    Bounds next = of(part, path, depth);
                     if (!next.intervals.isAll()) {
                         bounds = first ? next : both(bounds, next, single);
                         first = false;
@@ -62,14 +77,17 @@ public final class FilterBounds {
                 List<Interval> all = new ArrayList<>();
                 boolean exact = true;
                 for (Filter part : any) {
-                    Bounds bounds = of(part, path, single);
+                    Bounds bounds = of(part, path, depth);
+                    if (bounds.intervals.isAll()) {
+                        yield Bounds.ALL;
+                    }
                     all.addAll(bounds.intervals.list());
                     // A part with conditions elsewhere is wider here than there.
                     exact &= bounds.exact && part instanceof Filter.Field;
                 }
                 yield new Bounds(Intervals.union(all), exact);
             }
-            case Filter.Field(var where, var test) -> field(where, test, path, single);
+            case Filter.Field(var where, var test) -> field(where, test, path, depth);
             case Filter.Always(var matches) -> matches ? Bounds.ALL : new Bounds(Intervals.NONE, true);
             case Filter.Expr(var expression, var unused) ->
                 new Bounds(ExpressionBounds.of(expression, path, single), false);
@@ -85,23 +103,59 @@ public final class FilterBounds {
     }
 
     /** Points before ranges, few before many, closed types before open ends. */
-    private static int width(Intervals intervals) {
+    public static int width(Intervals intervals) {
         return intervals.isPoints()
                 ? intervals.list().size()
                 : 1_000_000 + intervals.list().size();
     }
 
-    private static Bounds field(FieldPath where, ValueTest test, FieldPath path, boolean single) {
+    private static Bounds field(FieldPath where, ValueTest test, FieldPath path, ArrayDepth depth) {
+        boolean single = depth == ArrayDepth.NONE;
         if (where.equals(path)) {
             Bounds bounds = test(test, single);
-            // Null is also what the elements of an array have below a position in it, where they have no such field.
-            return path.hasIndex() && bounds.intervals.contains(BsonNull.VALUE) ? Bounds.ALL : bounds;
+            if (path.length() == 1 && single) {
+                return bounds;
+            }
+            // Null is also the key of a path that ends early in an array, which neither equals null nor has a value.
+            boolean nullable = bounds.intervals.contains(BsonNull.VALUE);
+            boolean negated = test instanceof ValueTest.Not;
+            if (path.hasIndex() && (nullable || negated)) {
+                return Bounds.ALL;
+            }
+            if (single || !(nullable || negated)) {
+                return bounds;
+            }
+            return new Bounds(path.length() == 1 ? bounds.intervals : bounds.intervals.union(NULL), false);
         }
-        if (where.isPrefixOf(path) && test instanceof ValueTest.ElementMatches(var inner)) {
-            Bounds bounds = of(inner, path.from(where.length()), false);
-            return new Bounds(bounds.intervals, false);
+        if (!where.isPrefixOf(path)) {
+            return Bounds.ALL;
         }
-        return Bounds.ALL;
+        FieldPath below = path.from(where.length());
+        if (test instanceof ValueTest.ElementMatches(var inner)) {
+            // A position names an element of a nested array, which the index does not enter.
+            return below.hasIndex()
+                    ? Bounds.ALL
+                    : new Bounds(of(inner, below, depth == ArrayDepth.ONE && !path.hasIndex()).intervals, false);
+        }
+        return single && !path.hasIndex() ? new Bounds(withinOperands(test, below), false) : Bounds.ALL;
+    }
+
+    /** Returns the values at a path within the documents that a test compares with. */
+    private static Intervals withinOperands(ValueTest test, FieldPath below) {
+        List<BsonValue> operands = switch (test) {
+            case ValueTest.Compare(var comparison, var operand) when comparison == Comparison.EQUAL -> List.of(operand);
+            case ValueTest.In(var values, var patterns) when patterns.isEmpty() -> values;
+            default -> List.of();
+        };
+        List<Interval> points = new ArrayList<>();
+        for (BsonValue operand : operands) {
+            RawCursor value = operand.isDocument() ? below.find(RawDocument.of(operand.asDocument())) : null;
+            if (value == null || value.isArray()) {
+                return Intervals.ALL;
+            }
+            points.add(Interval.point(value.value()));
+        }
+        return points.isEmpty() ? Intervals.ALL : Intervals.union(points);
     }
 
     private static Bounds test(ValueTest test, boolean single) {
@@ -174,7 +228,7 @@ public final class FilterBounds {
         }
         if (all.getFirst() instanceof ValueTest.Compare || all.getFirst() instanceof ValueTest.In) {
             Bounds inner = test(all.getFirst(), true);
-            return inner.exact ? new Bounds(inner.intervals.complement(), false) : Bounds.ALL;
+            return inner.exact ? new Bounds(inner.intervals.complement(), true) : Bounds.ALL;
         }
         return Bounds.ALL;
     }
@@ -184,7 +238,7 @@ public final class FilterBounds {
             case NULL ->
                 comparison == Comparison.GREATER || comparison == Comparison.LESS
                         ? new Bounds(Intervals.NONE, true)
-                        : new Bounds(Intervals.of(Interval.point(operand)), false);
+                        : new Bounds(NULL, true);
             case ARRAY -> array(comparison, operand.asArray());
             case MIN_KEY, MAX_KEY ->
                 comparison == Comparison.EQUAL ? new Bounds(Intervals.of(Interval.point(operand)), true) : Bounds.ALL;

@@ -61,7 +61,7 @@ public final class FilterCompiler {
 
     private static boolean isCostly(Filter filter) {
         return filter instanceof Filter.Field(var _, var test)
-                && (test instanceof ValueTest.Matches
+                && (Filters.hasPattern(filter)
                         || test instanceof ValueTest.ElementMatches
                         || test instanceof ValueTest.GeoWithin
                         || test instanceof ValueTest.GeoIntersects);

@@ -81,7 +81,7 @@ public final class FilterParser {
         variables.reserveUses(filter);
         Filter read = parse(filter, FilterContext.top(variables));
         SpecialConditions.check(read);
-        return read;
+        return Filters.expressionsLast(read);
     }
 
     /** Parses a stored validator or partial filter, without the checks that earlier releases did not make. */

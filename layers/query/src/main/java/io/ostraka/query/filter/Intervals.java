@@ -142,4 +142,9 @@ public record Intervals(List<Interval> list) {
         }
         return false;
     }
+
+    /** Whether every value of {@code other} is one of these. */
+    public boolean encloses(Intervals other) {
+        return list.equals(other.list) || other.intersect(complement()).isNone();
+    }
 }

@@ -5,8 +5,6 @@ import io.ostraka.core.key.HashedValue;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.KeyStringBuilder;
 import io.ostraka.query.filter.Filter;
-import io.ostraka.query.filter.FilterBounds;
-import io.ostraka.query.filter.FilterBounds.Bounds;
 import io.ostraka.query.filter.Interval;
 import io.ostraka.query.filter.Intervals;
 import io.ostraka.query.filter.TextFilters;
@@ -43,13 +41,40 @@ public record IndexBounds(List<IndexField> over, List<Intervals> fields, int bou
      * @param rangesMax points of further fields are no longer told apart past this many ranges
      */
     public static IndexBounds of(List<IndexField> fields, Filter filter, long multikey, int rangesMax) {
-        List<Intervals> intervals = new ArrayList<>();
-        for (int i = 0; i < fields.size(); i++) {
-            IndexField field = fields.get(i);
-            Bounds bounds = FilterBounds.of(filter, field.path(), (multikey >>> i & 1) == 0);
-            intervals.add(field.isHashed() ? hashed(bounds.intervals(), field.hashVersion()) : bounds.intervals());
+        return alternatives(fields, filter, multikey, rangesMax).getFirst();
+    }
+
+    /** Returns the bounds from each of a few conditions on an array, the narrowest first. Any one finds all matches. */
+    public static List<IndexBounds> alternatives(List<IndexField> fields, Filter filter, long multikey, int rangesMax) {
+        List<IndexBounds> all = new ArrayList<>(1);
+        for (List<Intervals> intervals : FieldBounds.of(fields, filter, multikey)) {
+            for (int i = 0; i < fields.size(); i++) {
+                if (fields.get(i).isHashed()) {
+                    intervals.set(i, hashed(intervals.get(i), fields.get(i).hashVersion()));
+                }
+            }
+            all.add(of(fields, intervals, rangesMax));
         }
-        return of(fields, intervals, rangesMax);
+        return all;
+    }
+
+    /** Returns the number of fields up to the last one that has bounds. A scan enforces those beyond {@link #bounded} by seeking. */
+    public int constrained() {
+        int count = fields.size();
+        while (count > 0 && fields.get(count - 1).isAll()) {
+            count--;
+        }
+        return count;
+    }
+
+    /** Whether only later fields have bounds, so that a scan visits every value of the first. */
+    public boolean isSkipScan() {
+        return bounded == 0 && !ranges.isEmpty() && constrained() > 0;
+    }
+
+    /** Returns the ranges of one field as if it were the first. */
+    public List<IndexKeyRange> rangesOf(int field) {
+        return of(List.of(over.get(field)), List.of(fields.get(field)), 1).ranges;
     }
 
     /** Asks a filter for the bounds of an index, which is no wildcard. */
@@ -58,15 +83,15 @@ public record IndexBounds(List<IndexField> over, List<Intervals> fields, int bou
             return of(index.fields(), filter, multikey, rangesMax);
         }
         List<Intervals> intervals = new ArrayList<>();
+        List<Intervals> values = FieldBounds.of(index.fields(), filter, Multikey.ofFields(multikey))
+                .getFirst();
         for (int i = 0; i < index.fields().size(); i++) {
             IndexField field = index.fields().get(i);
             intervals.add(
                     switch (field.kind()) {
                         case SPHERE, PLANAR -> GeoBounds.of(filter, field.path(), index.method());
                         case TEXT -> words(filter, index.method(), index.unique());
-                        case ASCENDING, DESCENDING, HASHED ->
-                            FilterBounds.of(filter, field.path(), (multikey >>> i & 1) == 0)
-                                    .intervals();
+                        case ASCENDING, DESCENDING, HASHED -> values.get(i);
                     });
         }
         return of(index.fields(), intervals, rangesMax);

@@ -131,7 +131,7 @@ public final class IndexKeys {
         if (run.isLeftOut()) {
             return new Keys(List.of(), 0);
         }
-        run.expand(places);
+        run.expand(places, false);
         return new Keys(run.keys.values(), run.multikey);
     }
 
@@ -191,7 +191,7 @@ public final class IndexKeys {
             return derives && !found;
         }
 
-        private void expand(Place[] places) {
+        private void expand(Place[] places, boolean nested) {
             RawCursor array = null;
             Place[] advanced = new Place[places.length];
             for (int i = 0; i < places.length; i++) {
@@ -208,7 +208,7 @@ public final class IndexKeys {
                                 fields.get(i).path());
                     }
                     array = here;
-                    multikey |= 1L << i;
+                    multikey |= 1L << i | (nested && !derives ? Multikey.NESTED : 0);
                 }
             }
             if (array == null) {
@@ -219,10 +219,10 @@ public final class IndexKeys {
             boolean any = false;
             while (element.next()) {
                 any = true;
-                expand(into(advanced, element.copy()));
+                expand(into(advanced, element.copy()), true);
             }
             if (!any) {
-                expand(into(advanced, null));
+                expand(into(advanced, null), true);
             }
         }
 

@@ -115,6 +115,8 @@ public final class WildcardBounds {
     private Expanded expanded(Filter filter, FieldPath path, Intervals paths, Intervals values) {
         List<IndexField> over = new ArrayList<>();
         List<Intervals> intervals = new ArrayList<>();
+        List<Intervals> ordinary = FieldBounds.of(index.fields(), filter, Multikey.ofFields(multikey))
+                .getFirst();
         long expanded = 0;
         for (int i = 0; i < index.fields().size(); i++) {
             IndexField field = index.fields().get(i);
@@ -129,7 +131,7 @@ public final class WildcardBounds {
                 intervals.add(values);
             } else {
                 over.add(field);
-                intervals.add(FilterBounds.of(filter, field.path(), !arrays).intervals());
+                intervals.add(ordinary.get(i));
             }
             expanded |= arrays ? 1L << over.size() - 1 : 0;
         }

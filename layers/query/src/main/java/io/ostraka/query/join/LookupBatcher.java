@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
@@ -42,8 +43,11 @@ final class LookupBatcher implements DocumentStream {
     /** The limit on a batch's matches. Beyond it, each document is looked up separately. */
     private static final long FOUND_BYTES_MAX = 16 << 20;
 
+    /** With more candidates per document, a query of its own can answer a subpipeline sooner, by an index or a limit. */
+    private static final int MAX_CANDIDATES = 16;
+
     private final String from;
-    private final Stage.Equality equality;
+    private final JoinKey key;
     private final BsonDocument let;
     private final IndexKeys keys;
     private final DocumentTest hasNothing;
@@ -53,6 +57,7 @@ final class LookupBatcher implements DocumentStream {
     private final OperatorMemory memory;
     private @Nullable Waiting current;
     private int documents = 1;
+    private boolean stopped;
 
     /** An input document and its matches, which are null if they were not fetched. */
     private static final class Waiting {
@@ -73,34 +78,39 @@ final class LookupBatcher implements DocumentStream {
         }
     }
 
-    private LookupBatcher(
-            String from, Stage.Equality equality, BsonDocument let, DocumentStream input, RunContext context) {
+    private LookupBatcher(String from, JoinKey key, BsonDocument let, DocumentStream input, RunContext context) {
         this.from = from;
         this.memory = new OperatorMemory("$lookup", context);
-        this.equality = equality;
+        this.key = key;
         this.let = let;
         this.input = input;
         this.context = context;
-        keys = IndexKeys.of(
-                List.of(new IndexField(equality.foreign(), IndexField.Kind.ASCENDING)), context.collation());
+        keys = IndexKeys.of(List.of(new IndexField(key.foreign(), IndexField.Kind.ASCENDING)), context.collation());
         hasNothing = FilterCompiler.compile(
-                FilterParser.parse(new BsonDocument(equality.foreign().text(), BsonNull.VALUE)), context);
+                FilterParser.parse(new BsonDocument(key.foreign().text(), BsonNull.VALUE)), context);
     }
 
     /** Returns empty if the subpipeline must run per document, or if the field may be an array position. */
     static Optional<LookupBatcher> of(Stage.Lookup stage, DocumentStream input, RunContext context) {
-        return stage.equality()
-                .filter(equality -> stage.from().isPresent()
-                        && stage.pipeline().isEmpty()
-                        && stage.let().isEmpty()
-                        && !equality.foreign().hasIndex())
-                .map(equality -> new LookupBatcher(
-                        stage.from().get(), equality, stage.outer().toLet(), input, context));
+        return JoinKey.of(stage)
+                .map(key -> new LookupBatcher(
+                        stage.from().orElseThrow(), key, stage.outer().toLet(), input, context));
+    }
+
+    /** Returns the stages that turn what was {@link #found} into matches. */
+    List<RawDocument> rest() {
+        return key.rest();
+    }
+
+    /** Leaves all later documents to be looked up separately. */
+    void stop() {
+        stopped = true;
     }
 
     @Override
     public @Nullable RawDocument next() {
         if (ahead.isEmpty()) {
+            documents = stopped ? 1 : documents;
             boolean roomy = documents > FEW_DOCUMENTS && memory.tryHold(BYTES_ENOUGH);
             input.batch(documents, roomy ? BYTES_ENOUGH : OperatorMemory.STEP_BYTES)
                     .forEach(document -> ahead.add(new Waiting(document)));
@@ -153,8 +163,10 @@ final class LookupBatcher implements DocumentStream {
     /** Fetches the batch's matches. Returns false if they exceed the limit. */
     private boolean read(
             BsonArray values, Map<KeyString, Collection<Waiting>> wanted, Collection<Waiting> withoutValue) {
-        BsonDocument match = new BsonDocument(equality.foreign().text(), new BsonDocument("$in", values));
-        List<RawDocument> pipeline = List.of(RawDocument.of(new BsonDocument("$match", match)));
+        BsonDocument match = new BsonDocument(key.foreign().text(), new BsonDocument("$in", values));
+        List<RawDocument> pipeline = Stream.concat(Stream.of(match), key.conditions().stream())
+                .map(condition -> RawDocument.of(new BsonDocument("$match", condition)))
+                .toList();
         long bytes = 0;
         long waiting = waitingBytes();
         int count = 0;
@@ -164,11 +176,12 @@ final class LookupBatcher implements DocumentStream {
                 RawDocument document = next.compact();
                 int number = ++count;
                 bytes += document.size();
-                if (bytes > FOUND_BYTES_MAX || !memory.tryHold(waiting + bytes)) {
+                stopped |= !key.rest().isEmpty() && count > MAX_CANDIDATES * (values.size() + 2);
+                if (stopped || bytes > FOUND_BYTES_MAX || !memory.tryHold(waiting + bytes)) {
                     return false;
                 }
-                for (KeyString key : keys.of(document).keys()) {
-                    Collection<Waiting> takers = wanted.getOrDefault(key, List.of());
+                for (KeyString value : keys.of(document).keys()) {
+                    Collection<Waiting> takers = wanted.getOrDefault(value, List.of());
                     bytes += (long) Integer.BYTES * takers.size();
                     takers.forEach(each -> each.take(document, number));
                 }
@@ -183,7 +196,7 @@ final class LookupBatcher implements DocumentStream {
 
     /** Returns a document's join values, or empty unless they are a few plain values. */
     private Optional<List<BsonValue>> local(RawDocument document) {
-        return Optional.of(JoinValues.local(document, equality.local()))
+        return Optional.of(key.local().apply(document, context))
                 .filter(all -> all.stream().allMatch(JoinValues::isPlain));
     }
 

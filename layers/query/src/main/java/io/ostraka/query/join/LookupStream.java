@@ -6,17 +6,21 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.expression.Scope;
 import io.ostraka.query.expression.Variables;
+import io.ostraka.query.run.ChargedStream;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.FieldSetter;
 import io.ostraka.query.stage.SpillableList;
 import io.ostraka.query.stage.Stage;
+import io.ostraka.query.stage.SubPipeline;
 import io.ostraka.query.value.ValueSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -28,13 +32,22 @@ public final class LookupStream implements DocumentStream {
     private final OperatorMemory memory;
 
     private final Stage.Lookup stage;
+    private final BiFunction<List<RawDocument>, Variables, SubPipeline> parser;
     private final Optional<LookupBatcher> ahead;
     private final DocumentStream input;
     private final RunContext context;
     private @Nullable RawDocument sameForAll;
     private @Nullable SpillableList<RawDocument> heldForAll;
 
-    public LookupStream(Stage.Lookup stage, DocumentStream input, RunContext context) {
+    /** Whether the subpipeline is random; null until it has run, because it includes the stages of a view. */
+    private @Nullable Boolean random;
+
+    public LookupStream(
+            Stage.Lookup stage,
+            BiFunction<List<RawDocument>, Variables, SubPipeline> parser,
+            DocumentStream input,
+            RunContext context) {
+        this.parser = parser;
         this.stage = stage;
         this.memory = new OperatorMemory("$lookup", context);
         this.context = context;
@@ -59,8 +72,12 @@ public final class LookupStream implements DocumentStream {
         return result;
     }
 
+    private boolean differsByDocument() {
+        return stage.equality().isPresent() || !stage.let().isEmpty() || Objects.equals(random, true);
+    }
+
     private RawDocument joined(RawDocument document) {
-        if (stage.equality().isPresent() || !stage.let().isEmpty()) {
+        if (differsByDocument()) {
             return read(document);
         }
         if (sameForAll == null) {
@@ -71,7 +88,7 @@ public final class LookupStream implements DocumentStream {
 
     /** Streams a document's matches. Uncorrelated results are read once and cached. */
     public DocumentStream matches(RawDocument document) {
-        if (stage.equality().isPresent() || !stage.let().isEmpty()) {
+        if (differsByDocument()) {
             return open(document);
         }
         if (heldForAll == null) {
@@ -88,17 +105,32 @@ public final class LookupStream implements DocumentStream {
 
     private DocumentStream open(RawDocument document) {
         Optional<List<RawDocument>> found = ahead.flatMap(LookupBatcher::found);
-        if (found.isPresent()) {
+        List<RawDocument> rest = ahead.map(LookupBatcher::rest).orElse(List.of());
+        if (found.isPresent() && rest.isEmpty() && stage.let().isEmpty()) {
             return DocumentStream.of(found.get());
         }
         Scope scope = new Scope(document, context);
         Map<String, BsonValue> let = Variables.evaluate(stage.let(), scope);
+        Variables variables = stage.outer().with(let);
+        if (found.isPresent()) {
+            return ChargedStream.ofPipeline(
+                    parser.apply(rest, variables).open(DocumentStream.of(found.get()), context),
+                    rest,
+                    variables.toLet(),
+                    context);
+        }
         List<RawDocument> pipeline = new ArrayList<>(stage.pipeline());
         boolean brings =
                 !pipeline.isEmpty() && "$documents".equals(pipeline.getFirst().firstName());
         stage.equality().ifPresent(equality -> pipeline.add(brings ? 1 : 0, RawDocument.of(match(equality, document))));
-        return context.foreign()
-                .read(stage.from(), pipeline, stage.outer().with(let).toLet());
+        DocumentStream matches = context.foreign().read(stage.from(), pipeline, variables.toLet());
+        if (random == null) {
+            random = matches.isRandom();
+        }
+        if (random) {
+            ahead.ifPresent(LookupBatcher::stop);
+        }
+        return matches;
     }
 
     private RawDocument read(RawDocument document) {

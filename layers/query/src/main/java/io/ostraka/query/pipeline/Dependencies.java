@@ -14,7 +14,7 @@ import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
-/** Finds the top-level fields that stages read. It may report too many; empty means that any field may be read. */
+/** Finds the paths that stages read. It may report too many; empty means that any field may be read. */
 @NullMarked
 final class Dependencies {
     /** Operators that read a document without a field path, or whose result depends on how often they run. */
@@ -22,22 +22,35 @@ final class Dependencies {
             Set.of("$getField", "$meta", "$rand", "$sampleRate", "$jsonSchema", "$where", "$text", "CURRENT");
 
     private final Set<String> fields = new TreeSet<>();
+    private final Set<FieldPath> paths = new TreeSet<>();
     private boolean known = true;
 
     private Dependencies() {}
 
-    static Optional<Set<String>> ofMatch(BsonDocument match) {
+    static Optional<Set<FieldPath>> ofMatch(BsonDocument match) {
         Dependencies found = new Dependencies();
         found.match(match);
-        return found.result();
+        return found.result().map(_ -> found.paths);
     }
 
-    /** Returns the input fields that determine the output of the stages. */
+    /** Returns the top-level input fields that determine the output of the stages. */
     static Optional<Set<String>> of(List<Stage> stages) {
         Dependencies found = new Dependencies();
         for (Stage stage : stages) {
             switch (stage) {
-                case Stage.Limit _, Stage.Skip _ -> {}
+                case Stage.Limit _, Stage.Skip _, Stage.UnionWith _ -> {}
+                case Stage.GraphLookup lookup -> {
+                    found.path(lookup.as().text());
+                    found.expression(lookup.source());
+                }
+                case Stage.Densify densify -> {
+                    found.path(densify.field().text());
+                    densify.partitionBy().forEach(path -> found.path(path.text()));
+                }
+                case Stage.ReplaceRoot _, Stage.BucketAuto _ -> {
+                    found.expression(stage.toBson());
+                    return found.result();
+                }
                 case Stage.Match match -> found.match(match.source());
                 case Stage.Sort sort -> found.order(sort.by());
                 case Stage.Unwind unwind -> {
@@ -125,5 +138,6 @@ final class Dependencies {
         String first = FieldPath.of(path).first();
         known &= !first.isEmpty() && !first.startsWith("$") && first.indexOf(0) < 0;
         fields.add(first);
+        paths.add(FieldPath.of(path));
     }
 }

@@ -1,9 +1,15 @@
 package io.ostraka.query.pipeline;
 
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.Variables;
-import io.ostraka.query.projection.Projection;
+import io.ostraka.query.filter.FilterParser;
+import io.ostraka.query.filter.Filters;
+import io.ostraka.query.filter.Implication;
 import io.ostraka.query.stage.Stage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -11,7 +17,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -19,12 +24,23 @@ import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
-/** Moves filters, limits and projections towards the start of a pipeline, where indexes and shard targeting can use them. */
+/** Moves filters, sorts, limits and projections towards the start of a pipeline, where indexes and shard targeting can use them. */
 @NullMarked
 final class Optimizer {
     private static final Set<String> COMPARING_OPERATORS =
             Set.of("$and", "$or", "$not", "$eq", "$ne", "$gt", "$gte", "$lt", "$lte");
     private static final Pattern SYSTEM_VARIABLE = Pattern.compile("\\$\\$[A-Z]");
+
+    /** Limits the filters that are copied into the subpipelines of {@code $unionWith}. */
+    private static final int MAX_COPIED_BYTES = 256 << 10;
+
+    private static final int MAX_UNION_STAGES = 100;
+
+    /** A sort for more documents stays behind a projection, which can make them much smaller. */
+    private static final int MAX_EARLY_SORT = 1_000;
+
+    private static final List<BsonValue> NOT_UNWOUND = List.copyOf(
+            BsonArray.parse("[{$size: 0}, {$exists: false}, {$type: ['null', 'undefined'], $not: {$type: 'array'}}]"));
 
     private record Placed(int position, BsonDocument condition) {}
 
@@ -32,9 +48,19 @@ final class Optimizer {
 
     static List<Stage> optimize(List<Stage> stages, Variables variables) {
         List<Stage> result = new ArrayList<>();
+        long unions = stages.stream().filter(Stage.UnionWith.class::isInstance).count();
+        boolean copyable = unions > 0
+                && unions
+                                * stages.stream()
+                                        .filter(Stage.Match.class::isInstance)
+                                        .mapToLong(match ->
+                                                RawDocument.of(match.toBson()).size())
+                                        .sum()
+                        <= MAX_COPIED_BYTES;
         for (Stage stage : stages) {
             switch (stage) {
-                case Stage.Match match -> addMatch(result, match, variables);
+                case Stage.Match match when match.source().isEmpty() -> {}
+                case Stage.Match match -> addMatch(result, match, variables, copyable);
                 case Stage.Limit _, Stage.Skip _ -> result.add(earliest(result, Optimizer::isOneToOne), stage);
 
                 default -> result.add(stage);
@@ -42,19 +68,28 @@ final class Optimizer {
         }
         for (int i = 0; i < result.size(); i++) {
             if (result.get(i) instanceof Stage.Sort sort && sort.limit() == 0) {
-                result.set(i, Pipeline.withLimit(sort, result.subList(i + 1, result.size())));
+                Stage.Sort limited = Pipeline.withLimit(sort, result.subList(i + 1, result.size()));
+                result.set(i, limited);
+                moveSort(result, i, limited);
+            } else if (result.get(i) instanceof Stage.WindowFields windows) {
+                Optional<Stage.Sort> needed = neededBy(windows, result.subList(i + 1, result.size()));
+                if (needed.isPresent()) {
+                    result.add(i, needed.get());
+                    moveSort(result, i++, needed.get());
+                }
             }
         }
+        limitBeforeUnwind(result);
         dropUnusedFields(result);
         return result;
     }
 
     /** Places each condition of a match as early as it can run. */
-    private static void addMatch(List<Stage> stages, Stage.Match match, Variables variables) {
+    private static void addMatch(List<Stage> stages, Stage.Match match, Variables variables, boolean copyable) {
         NavigableMap<Integer, BsonArray> byPosition = new TreeMap<>();
         boolean renamed = false;
-        for (BsonDocument condition : conditions(match.source()).toList()) {
-            Placed placed = place(stages, condition);
+        for (BsonDocument condition : Stage.Match.conditions(match.source()).toList()) {
+            Placed placed = place(stages, condition, copyable);
             byPosition.computeIfAbsent(placed.position(), _ -> new BsonArray()).add(placed.condition());
             renamed |= !placed.condition().equals(condition);
         }
@@ -75,18 +110,18 @@ final class Optimizer {
                                 variables)));
     }
 
-    private static Stream<BsonDocument> conditions(BsonDocument match) {
-        return match.entrySet().stream()
-                .flatMap(field -> field.getKey().equals("$and")
-                        ? field.getValue().asArray().stream().flatMap(each -> conditions(each.asDocument()))
-                        : Stream.of(new BsonDocument(field.getKey(), field.getValue())));
-    }
-
-    private static Placed place(List<Stage> stages, BsonDocument condition) {
+    private static Placed place(List<Stage> stages, BsonDocument condition, boolean copyable) {
         // An expression can fail on a document that an earlier stage or condition would have removed.
         int position = stages.size();
         BsonDocument moved = condition;
         for (boolean movable = position > 0 && !canFail(condition); movable && position > 0; ) {
+            if (copyable
+                    && stages.get(position - 1) instanceof Stage.UnionWith union
+                    && union.pipeline().size() < MAX_UNION_STAGES
+                    && Dependencies.ofMatch(moved).isPresent()) {
+                stages.set(--position, filtered(union, moved));
+                continue;
+            }
             Optional<BsonDocument> earlier = before(stages.get(position - 1), moved);
             movable = earlier.isPresent();
             if (movable) {
@@ -100,11 +135,22 @@ final class Optimizer {
         return new Placed(position, moved);
     }
 
+    private static Stage filtered(Stage.UnionWith union, BsonDocument condition) {
+        List<RawDocument> pipeline = new ArrayList<>(union.pipeline());
+        pipeline.add(RawDocument.of(new BsonDocument("$match", condition)));
+        BsonDocument source = new BsonDocument();
+        union.from().ifPresent(name -> source.put("coll", new BsonString(name)));
+        source.put(
+                "pipeline",
+                new BsonArray(pipeline.stream().map(RawDocument::toBson).toList()));
+        return new Stage.UnionWith(union.from(), pipeline, union.outer(), source);
+    }
+
     /** Returns the condition that gives the same result before a stage, if there is one. */
     private static Optional<BsonDocument> before(Stage stage, BsonDocument condition) {
         return Dependencies.ofMatch(condition)
                 .filter(fields -> !fields.isEmpty())
-                .flatMap(fields -> fields.stream().allMatch(field -> preserves(stage, field))
+                .flatMap(fields -> fields.stream().allMatch(field -> preserves(stage, field, condition))
                         ? Optional.of(condition)
                         : ConditionRenamer.before(stage, condition));
     }
@@ -140,30 +186,88 @@ final class Optimizer {
         return position;
     }
 
-    /** Whether filtering by the field gives the same result before the stage as after it. */
-    private static boolean preserves(Stage stage, String field) {
-        return switch (stage) {
-            case Stage.Match _ -> true;
-            case Stage.Sort sort -> sort.limit() == 0;
-            case Stage.Project project -> {
-                Projection.Node node = project.projection().root().fields().get(field);
-                yield node == null
-                        ? project.projection().mode() == Projection.Mode.EXCLUSION
-                        : node instanceof Projection.Keep;
+    /** Whether a condition's test of a path gives the same result before the stage as after it. */
+    private static boolean preserves(Stage stage, FieldPath path, BsonDocument condition) {
+        return switch (PathEffect.of(stage, path)) {
+            case UNCHANGED -> true;
+            case CHANGED -> false;
+            case VALUES_KEPT ->
+                condition.containsKey(path.text())
+                        && Filters.conjuncts(Filters.normalize(FilterParser.parseStored(condition))).stream()
+                                .allMatch(part -> Implication.requires(part, path));
+        };
+    }
+
+    /** Moves a sort, with the skips and limits behind it, before the joins and projections that keep its fields. */
+    private static void moveSort(List<Stage> stages, int at, Stage.Sort sort) {
+        int end = at + 1;
+        while (end < stages.size()
+                && (stages.get(end) instanceof Stage.Skip || stages.get(end) instanceof Stage.Limit)) {
+            end++;
+        }
+        boolean few = sort.limit() > 0 && sort.limit() <= MAX_EARLY_SORT;
+        int start = earliest(
+                stages.subList(0, at),
+                stage -> isOneToOne(stage) && (few || stage.readsOthers()) && keepsOrder(stage, sort));
+        Collections.rotate(stages.subList(start, end), end - at);
+    }
+
+    /** The first n unwound documents come from the first n documents that unwind to any, so the planner can sort and limit. */
+    private static void limitBeforeUnwind(List<Stage> stages) {
+        int at = (int) stages.stream().takeWhile(Stage.Match.class::isInstance).count();
+        if (at + 1 < stages.size()
+                && stages.get(at) instanceof Stage.Unwind unwind
+                && unwind.path().length() == 1
+                && stages.get(at + 1) instanceof Stage.Sort sort
+                && sort.limit() > 0
+                && sort.limit() <= MAX_EARLY_SORT
+                && keepsOrder(unwind, sort)) {
+            stages.add(at, sort);
+            if (!unwind.keepsEmpty()) {
+                BsonArray dropped = new BsonArray(NOT_UNWOUND.stream()
+                        .map(test -> new BsonDocument(unwind.path().text(), test))
+                        .toList());
+                stages.addAll(
+                        at,
+                        Pipeline.stage(new BsonDocument("$match", new BsonDocument("$nor", dropped)), Variables.NONE));
             }
-            case Stage.Unwind unwind ->
-                !unwind.path().first().equals(field)
-                        && unwind.indexField()
-                                .filter(path -> path.first().equals(field))
-                                .isEmpty();
-            case Stage.Lookup lookup -> !lookup.as().first().equals(field);
-            case Stage.GraphLookup lookup -> !lookup.as().first().equals(field);
-            default -> false;
+        }
+    }
+
+    private static boolean keepsOrder(Stage stage, Stage.Sort sort) {
+        return sort.by().parts().stream().allMatch(part -> PathEffect.of(stage, part.path()) == PathEffect.UNCHANGED);
+    }
+
+    /** Returns a sort that keeps only the documents that a limited window stage needs, if its windows end near their document. */
+    private static Optional<Stage.Sort> neededBy(Stage.WindowFields windows, List<Stage> following) {
+        long limit = Pipeline.withLimit(new Stage.Sort(windows.order(), 0), following)
+                .limit();
+        long ahead = windows.outputs().stream()
+                .mapToLong(output -> lookAhead(output.computation()))
+                .reduce(0, Math::max);
+        return windows.partition() instanceof Expression.Literal
+                        && !windows.order().isEmpty()
+                        && limit > 0
+                        && Math.max(limit, ahead) < Integer.MAX_VALUE
+                ? Optional.of(new Stage.Sort(windows.order(), limit + ahead))
+                : Optional.empty();
+    }
+
+    private static long lookAhead(Stage.WindowFields.Computation computation) {
+        return switch (computation) {
+            case Stage.WindowFields.Rank _, Stage.WindowFields.MovingAverage _ -> 0;
+            case Stage.WindowFields.Shift shift -> shift.by();
+            case Stage.WindowFields.Filled filled when filled.method() == Stage.Fill.Method.LOCF -> 0;
+            case Stage.WindowFields.Over(var _, Stage.WindowFields.DocumentOffsets window) -> window.upper();
+            default -> Long.MAX_VALUE;
         };
     }
 
     private static boolean isOneToOne(Stage stage) {
-        return stage instanceof Stage.Project || stage instanceof Stage.ReplaceRoot || stage instanceof Stage.Lookup;
+        return stage instanceof Stage.Project
+                || stage instanceof Stage.ReplaceRoot
+                || stage instanceof Stage.Lookup
+                || stage instanceof Stage.GraphLookup;
     }
 
     /** Projects before a stage that copies or buffers documents, directly after the part that the planner runs. */
@@ -174,7 +278,13 @@ final class Optimizer {
         }
         boolean worthwhile = at < stages.size()
                 && switch (stages.get(at)) {
-                    case Stage.Unwind _, Stage.Lookup _, Stage.WindowFields _, Stage.Facet _ -> true;
+                    case Stage.Unwind _,
+                            Stage.Lookup _,
+                            Stage.GraphLookup _,
+                            Stage.WindowFields _,
+                            Stage.Densify _,
+                            Stage.BucketAuto _,
+                            Stage.Facet _ -> true;
                     default -> false;
                 };
         Optional<Set<String>> fields =

@@ -47,7 +47,7 @@ record Step(Stage stage, Optional<Stage.Unwind> unwinding) {
         }
         ChunkedJoin join = switch (stage) {
             case Stage.Lookup lookup -> {
-                LookupStream matches = new LookupStream(lookup, input, context);
+                LookupStream matches = new LookupStream(lookup, Pipeline::optimized, input, context);
                 yield new ChunkedJoin(lookup.as(), matches::matches, matches, matches.documents(), context);
             }
             case Stage.GraphLookup lookup -> {

@@ -2,10 +2,10 @@ package io.ostraka.query.plan;
 
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.Filter;
-import io.ostraka.query.filter.FilterBounds;
 import io.ostraka.query.index.IndexBounds;
 import io.ostraka.query.index.IndexField;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,13 +32,27 @@ record Candidate(PlannedIndex index, IndexBounds bounds, long multikey, Directio
     /** From here on a candidate finds one document at most. */
     static final int ONE_DOCUMENT = 10_000;
 
+    static final Comparator<Candidate> LIKELIEST_FIRST =
+            Comparator.comparingInt(Candidate::score).reversed().thenComparingInt(Candidate::width);
+
+    /** Whether the scan reads less than the whole collection, by its leading bounds or because the index omits documents. */
+    boolean isSelective() {
+        return bounds.bounded() > 0
+                || bounds.ranges().isEmpty()
+                || (index.definition().isOrdered() && !index.definition().isComplete());
+    }
+
     int score() {
         int points = bounds.leadingPoints();
         boolean unique = index.definition().unique() || index.definition().isId();
         boolean whole = unique && points == bounds.fields().size();
         boolean range = bounds.bounded() > points;
         int ranges = Math.min(9, bounds.ranges().size() - 1);
-        return (whole ? ONE_DOCUMENT : 0) + points * 100 + (range ? 60 - ranges : 0) + (isSorted() ? 30 : 0);
+        return (whole ? ONE_DOCUMENT : 0)
+                + points * 100
+                + (range ? 60 - ranges : 0)
+                + (isSorted() ? 30 : 0)
+                + (bounds.constrained() > bounds.bounded() ? 10 : 0);
     }
 
     int width() {
@@ -60,25 +74,12 @@ record Candidate(PlannedIndex index, IndexBounds bounds, long multikey, Directio
 
     /** The walk itself. */
     PlanNode scan(boolean covered) {
-        return new PlanNode.IndexScan(index.definition(), bounds, sorted == Direction.BACKWARDS, multikey, covered);
+        return scan(covered, Filter.EVERYTHING);
     }
 
-    /** Whether the bounds alone say all that the filter says. */
-    boolean decides(Filter filter) {
-        return switch (filter) {
-            case Filter.And(var all) -> all.stream().allMatch(this::decides);
-            case Filter.Field field -> {
-                List<IndexField> fields = bounds.over();
-                boolean found = false;
-                for (int i = 0; i < bounds.bounded(); i++) {
-                    found |= fields.get(i).path().equals(field.path())
-                            && fields.get(i).isValue()
-                            && (multikey >>> i & 1) == 0;
-                }
-                yield found && FilterBounds.of(field, field.path(), true).exact();
-            }
-            case Filter.Or _, Filter.Nor _, Filter.Expr _, Filter.Schema _, Filter.Text _, Filter.Always _ -> false;
-        };
+    PlanNode scan(boolean covered, Filter keyFilter) {
+        return new PlanNode.IndexScan(
+                index.definition(), bounds, sorted == Direction.BACKWARDS, multikey, covered, keyFilter);
     }
 
     /** Whether the index has these paths, none of them below another document or hashed. */
@@ -88,5 +89,15 @@ record Candidate(PlannedIndex index, IndexBounds bounds, long multikey, Directio
                 .map(IndexField::path)
                 .collect(Collectors.toSet());
         return held.containsAll(paths);
+    }
+
+    /** Returns the position of the key field that holds the values of a path, or -1. */
+    int positionOf(FieldPath path) {
+        for (int i = 0; i < bounds.over().size(); i++) {
+            if (bounds.over().get(i).path().equals(path) && bounds.over().get(i).isValue()) {
+                return i;
+            }
+        }
+        return -1;
     }
 }

@@ -3,6 +3,7 @@ package io.ostraka.query.plan;
 import io.ostraka.query.accumulator.AccumulatorKind;
 import io.ostraka.query.expression.Expression;
 import io.ostraka.query.index.IndexField;
+import io.ostraka.query.index.Multikey;
 import io.ostraka.query.stage.Stage;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,19 +44,40 @@ public final class GroupSkipPlanner {
             leaf = leaf.children().getFirst();
         }
         if (!(leaf instanceof PlanNode.IndexScan scan)
-                || scan.multikey() != 0
+                || (reverse && scan.multikey() != 0)
                 || !scan.index().isOrdered()
                 || !scan.index().collation().isSimple()) {
             return Optional.empty();
         }
         List<IndexField> fields = scan.index().fields();
         return IntStream.range(0, Math.min(fields.size(), scan.bounds().leadingPoints() + 1))
+                .takeWhile(at -> !Multikey.isSet(scan.multikey(), at))
                 .filter(at -> fields.get(at).isValue()
                         && group.id().equals(new Expression.Field(fields.get(at).path())))
                 .mapToObj(at -> new Rewrite(
                         new PlanNode.FirstPerKey(reverse ? reversed(plan) : plan, at + 1),
                         reverse ? withFirst(group) : group))
                 .findFirst();
+    }
+
+    /** Whether a plan rejects no key, and picks the documents that a collection scan would: equal keys are in record order. */
+    public static boolean replacesNaturalOrder(PlanNode plan, Stage.Group group) {
+        return switch (plan) {
+            case PlanNode.Fetch(var input, var filter) -> filter.isEverything() && replacesNaturalOrder(input, group);
+            case PlanNode.ShardingFilter(var input) -> replacesNaturalOrder(input, group);
+            case PlanNode.IndexScan scan ->
+                scan.filter().isEverything()
+                        && !scan.bounds().isSkipScan()
+                        && (group.fields().isEmpty()
+                                || (!scan.backwards()
+                                        && scan.multikey() == 0
+                                        && group.id()
+                                                .equals(new Expression.Field(scan.index()
+                                                        .fields()
+                                                        .getLast()
+                                                        .path()))));
+            default -> false;
+        };
     }
 
     private static boolean hasOnly(Stage.Group group, String accumulator) {
@@ -67,7 +89,8 @@ public final class GroupSkipPlanner {
             case PlanNode.Fetch(var input, var filter) -> new PlanNode.Fetch(reversed(input), filter);
             case PlanNode.ShardingFilter(var input) -> new PlanNode.ShardingFilter(reversed(input));
             case PlanNode.IndexScan scan ->
-                new PlanNode.IndexScan(scan.index(), scan.bounds(), !scan.backwards(), scan.multikey(), scan.covered());
+                new PlanNode.IndexScan(
+                        scan.index(), scan.bounds(), !scan.backwards(), scan.multikey(), scan.covered(), scan.filter());
             default -> throw new IllegalArgumentException("Cannot reverse " + plan);
         };
     }

@@ -8,6 +8,7 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterBounds;
 import io.ostraka.query.filter.FilterFolding;
+import io.ostraka.query.filter.Implication;
 import io.ostraka.query.filter.Intervals;
 import io.ostraka.query.filter.PartialIndexMatcher;
 import io.ostraka.query.filter.TextFilters;
@@ -15,14 +16,15 @@ import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexBounds;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
+import io.ostraka.query.index.Multikey;
 import io.ostraka.query.index.WildcardBounds;
 import io.ostraka.query.run.QueryLimits;
 import io.ostraka.query.sort.SortPattern;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.bson.BsonNull;
 import org.bson.BsonType;
-import org.bson.BsonUndefined;
 
 /** How a query could use each of the indexes there are. */
 final class IndexCandidates {
@@ -49,15 +51,14 @@ final class IndexCandidates {
         return indexes;
     }
 
-    /** The filter as it is asked for bounds. */
-    Filter bounded() {
-        return bounded;
+    ResidualFilter residual(Candidate candidate) {
+        return ResidualFilter.of(candidate, query.filter(), bounded);
     }
 
     /** The ways to use an index. */
     List<Candidate> candidates(PlannedIndex index) {
         return switch (index.definition().method()) {
-            case AccessMethod.Ordered _ -> List.of(candidate(index));
+            case AccessMethod.Ordered _ -> ordered(index);
             case AccessMethod.Placement _ -> List.of(); // its keys do not say what documents hold
             case AccessMethod.Wildcard _ when !hasOrderOf(index) -> List.of();
             case AccessMethod.Wildcard wildcard ->
@@ -89,22 +90,33 @@ final class IndexCandidates {
         };
     }
 
-    /** The way to use an ordered index. */
+    /** Returns the likeliest way to use an ordered index. */
     Candidate candidate(PlannedIndex index) {
-        IndexBounds bounds = bounds(index, bounded);
-        if (hasOrderOf(index)) {
-            return new Candidate(index, bounds, index.multikey(), direction(bounds, index.multikey()));
+        return ordered(index).getFirst();
+    }
+
+    private List<Candidate> ordered(PlannedIndex index) {
+        List<Candidate> all = new ArrayList<>(1);
+        for (IndexBounds bounds : IndexBounds.alternatives(
+                index.definition().fields(), bounded, index.multikey(), limits.scanRangesMax())) {
+            all.add(
+                    hasOrderOf(index)
+                            ? new Candidate(index, bounds, index.multikey(), direction(bounds, index.multikey()))
+                            : new Candidate(
+                                    index, withoutText(index, bounds), index.multikey(), Candidate.Direction.UNSORTED));
         }
-        // Its strings are in another order: it can be used where none is meant, and orders nothing.
-        boolean apart = bounds.bounded() > 0;
-        for (int i = 0; i < bounds.bounded() && apart; i++) {
-            apart = isWithoutText(asked(index, bounds, i));
+        return all;
+    }
+
+    /** Removes the bounds that involve strings, for an index with another collation. */
+    private IndexBounds withoutText(PlannedIndex index, IndexBounds bounds) {
+        IndexBounds kept = bounds;
+        for (int i = 0; i < bounds.constrained(); i++) {
+            if (!isWithoutText(asked(index, bounds, i))) {
+                kept = kept.with(i, Intervals.ALL, limits.scanRangesMax());
+            }
         }
-        return new Candidate(
-                index,
-                apart ? bounds : bounds(index, Filter.EVERYTHING),
-                index.multikey(),
-                Candidate.Direction.UNSORTED);
+        return kept;
     }
 
     /** The index that a hint names. @throws io.ostraka.core.error.CommandException 2 if there is none */
@@ -136,25 +148,34 @@ final class IndexCandidates {
                 && (candidate.bounds().bounded() == 0 || definition.partial().isPresent())) {
             return false;
         }
-        if (definition.sparse()) {
-            Intervals first = candidate.bounds().fields().getFirst();
-            return definition.fields().getFirst().isValue()
-                    && !first.contains(BsonNull.VALUE)
-                    && !first.contains(new BsonUndefined());
-        }
-        return definition.partial().map(asked -> implies(query.filter(), asked)).orElse(true);
+        return definition.sparse() ? excludesAbsentKeys(candidate) : coversFilter(candidate.index());
     }
 
-    /** Whether a filter says, word for word, all that another one says. */
-    static boolean implies(Filter filter, Filter asked) {
-        if (!PartialIndexMatcher.holdsAllMatches(asked)) {
-            return false;
+    /** A sparse index omits the keys in which every field is missing. */
+    private boolean excludesAbsentKeys(Candidate candidate) {
+        IndexBounds bounds = candidate.bounds();
+        for (int i = 0; i < bounds.over().size(); i++) {
+            IndexField field = bounds.over().get(i);
+            if ((field.isValue() && !bounds.fields().get(i).contains(BsonNull.VALUE))
+                    || ((candidate.multikey() == 0 || bounds.constrained() == 0)
+                            && !field.path().hasIndex()
+                            && Implication.requires(query.filter(), field.path()))) {
+                return true;
+            }
         }
-        if (asked instanceof Filter.And(var all)) {
-            return all.stream().allMatch(part -> implies(filter, part));
-        }
-        return filter.equals(asked)
-                || filter instanceof Filter.And(var parts) && parts.stream().anyMatch(part -> implies(part, asked));
+        return false;
+    }
+
+    /** Whether the query implies the index's partial filter, if it has one. */
+    boolean coversFilter(PlannedIndex index) {
+        return index.definition()
+                .partial()
+                .map(partial -> PartialIndexMatcher.holdsAllMatches(partial)
+                        && Implication.holds(
+                                query.filter(),
+                                partial,
+                                Optional.of(query.collation()).filter(_ -> hasOrderOf(index))))
+                .orElse(true);
     }
 
     /** Whether its strings are in the query's order. */
@@ -169,20 +190,21 @@ final class IndexCandidates {
         if (wanted.isEmpty()) {
             return Candidate.Direction.UNSORTED;
         }
-        int at = bounds.leadingPoints();
-        List<FieldPath> fixed = new ArrayList<>(at);
-        // An array that contains the value may contain others, and sorts by them.
-        if ((multikey & (1L << at) - 1) == 0) {
-            for (IndexField field : fields.subList(0, at)) {
-                if (field.isValue()) {
-                    fixed.add(field.path());
-                }
+        int at = 0;
+        List<FieldPath> fixed = new ArrayList<>();
+        for (int i = 0; i < fields.size(); i++) {
+            // An array that contains the value may contain others, and sorts by them.
+            if (bounds.fields().get(i).isPoint() && fields.get(i).isValue() && !Multikey.isSet(multikey, i)) {
+                fixed.add(fields.get(i).path());
             }
         }
         Boolean backwards = null;
         for (SortPattern.Part part : wanted) {
             if (fixed.contains(part.path())) {
                 continue;
+            }
+            while (at < fields.size() && bounds.fields().get(at).isPoint()) {
+                at++;
             }
             if (at >= fields.size()) {
                 return Candidate.Direction.UNSORTED;
@@ -191,7 +213,7 @@ final class IndexCandidates {
             boolean reversed = field.isDescending() != part.descending();
             if (!field.path().equals(part.path())
                     || !field.isValue()
-                    || (multikey >>> at & 1) == 1
+                    || Multikey.isSet(multikey, at) && !sortsArrays(bounds, multikey, at)
                     || backwards != null && backwards != reversed) {
                 return Candidate.Direction.UNSORTED;
             }
@@ -199,6 +221,15 @@ final class IndexCandidates {
             at++;
         }
         return backwards != null && backwards ? Candidate.Direction.BACKWARDS : Candidate.Direction.FORWARDS;
+    }
+
+    /** A scan of all elements meets a document first at its least or greatest one, by which it also sorts. */
+    private boolean sortsArrays(IndexBounds bounds, long multikey, int field) {
+        return query.sort().parts().size() == 1
+                && query.limits().isEmpty()
+                && Integer.bitCount((int) multikey) == 1
+                && bounds.fields().get(field).isAll()
+                && bounds.over().get(field).path().length() == 1;
     }
 
     /** The bounds of an index that has places in it. */
@@ -235,10 +266,6 @@ final class IndexCandidates {
                 ? FilterBounds.of(bounded, field.path(), (index.multikey() >>> at & 1) == 0)
                         .intervals()
                 : bounds.fields().get(at);
-    }
-
-    private IndexBounds bounds(PlannedIndex index, Filter filter) {
-        return IndexBounds.of(index.definition().fields(), filter, index.multikey(), limits.scanRangesMax());
     }
 
     /** Whether all values of these intervals are of one type each, and none of one that holds strings. */

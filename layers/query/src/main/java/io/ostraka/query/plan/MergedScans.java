@@ -22,14 +22,20 @@ final class MergedScans {
 
     /** Such a plan, if the index allows one. */
     static Optional<PlanNode> of(
-            Candidate candidate, Filter rest, SortPattern sort, IndexCandidates candidates, QueryLimits limits) {
+            Candidate candidate,
+            ResidualFilter rest,
+            SortPattern sort,
+            IndexCandidates candidates,
+            QueryLimits limits) {
         if (!candidates.hasOrderOf(candidate.index())) {
             return Optional.empty();
         }
         List<IndexBounds> each = List.of(candidate.bounds());
         for (int i = 0; i < candidate.bounds().bounded(); i++) {
             Intervals values = candidate.bounds().fields().get(i);
-            if (!values.isPoints() || (long) each.size() * values.list().size() > SCANS_MAX) {
+            if (candidates.direction(each.getFirst(), candidate.multikey()) != Candidate.Direction.UNSORTED
+                    || !values.isPoints()
+                    || (long) each.size() * values.list().size() > SCANS_MAX) {
                 break;
             }
             each = split(each, i, values, limits);
@@ -44,9 +50,10 @@ final class MergedScans {
             if (!part.isSorted()) {
                 return Optional.empty();
             }
-            scans.add(new PlanNode.Fetch(part.scan(false), rest));
+            scans.add(rest.fetch(part));
         }
-        return scans.size() > 1 && PlanMemory.tryMerge(scans.size(), rest)
+        return scans.size() > 1
+                        && PlanMemory.tryMerge(scans.size(), new Filter.And(List.of(rest.onKeys(), rest.onDocuments())))
                 ? Optional.of(new PlanNode.SortMerge(scans, sort))
                 : Optional.empty();
     }

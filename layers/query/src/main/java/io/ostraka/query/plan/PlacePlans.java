@@ -30,11 +30,7 @@ final class PlacePlans {
                 ? List.of(candidates.hinted(query.hint().get()))
                 : candidates.indexes()) {
             IndexDefinition definition = index.definition();
-            boolean usable = !definition.hidden()
-                    && definition
-                            .partial()
-                            .map(asked -> IndexCandidates.implies(query.filter(), asked))
-                            .orElse(true);
+            boolean usable = !definition.hidden() && candidates.coversFilter(index);
             for (int i = 0; i < definition.fields().size() && usable; i++) {
                 IndexField part = definition.fields().get(i);
                 boolean sphere = part.kind() == IndexField.Kind.SPHERE;
@@ -55,7 +51,7 @@ final class PlacePlans {
         }
         if (found == null) {
             throw NO_QUERY_EXECUTION_PLANS.because(
-                    "error processing query: planner returned error :: caused by :: unable to find index for $geoNear"
+                    "error processing query: GEONEAR field=%2$s planner returned error :: caused by :: unable to find index for $geoNear"
                             + " query: create a %s index on '%s'",
                     near.unit() == Near.Unit.PLANE ? "2d" : "2dsphere", field.path());
         }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -33,9 +34,6 @@ public final class PlanCache {
     /** The size of the largest plan that is cached. */
     public static final long ENTRY_BYTES_MAX = BYTES_MAX / 8;
 
-    /** A plan that does so many times more for each row than it did in its trial is tried again. */
-    private static final int WORSE = 10;
-
     /**
      * A plan that won.
      *
@@ -47,6 +45,7 @@ public final class PlanCache {
      * @param createdMillis when
      * @param plan as explain shows it
      * @param query the one it was tried with
+     * @param expectedSteps the most work after which no other plan was found to be better
      */
     public record Cached(
             int collection,
@@ -57,14 +56,10 @@ public final class PlanCache {
             long returned,
             long createdMillis,
             BsonDocument plan,
-            FindQuery query) {
+            FindQuery query,
+            AtomicLong expectedSteps) {
         public Cached {
             indexes = List.copyOf(indexes);
-        }
-
-        /** Whether so much work for so many rows says that the plan has become a bad one. */
-        public boolean isWorse(long nowWorks, long nowReturned) {
-            return (double) nowWorks / (nowReturned + 1) > WORSE * ((double) works + 1) / (returned + 1);
         }
     }
 

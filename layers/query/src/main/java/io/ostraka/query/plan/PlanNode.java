@@ -30,12 +30,14 @@ public sealed interface PlanNode {
      *
      * @param multikey bit i is set where field i may have arrays: then a record may be met more than once
      * @param covered whether rows have documents made of the key's values, as nobody reads the whole ones
+     * @param filter tested on the values in each key
      */
-    record IndexScan(IndexDefinition index, IndexBounds bounds, boolean backwards, long multikey, boolean covered)
+    record IndexScan(
+            IndexDefinition index, IndexBounds bounds, boolean backwards, long multikey, boolean covered, Filter filter)
             implements PlanNode {}
 
     /**
-     * The different values of an index's first field: one entry of each, the others are passed over.
+     * The different values of an indexed field: one entry of each, the others are passed over.
      *
      * @param path the field, without array positions
      */
@@ -75,7 +77,7 @@ public sealed interface PlanNode {
     /** Leaves out documents this shard does not own. */
     record ShardingFilter(PlanNode input) implements PlanNode {}
 
-    /** The union of its inputs, each record once. Inputs give records, not whole documents. */
+    /** The union of its inputs, each record once. Either all inputs give whole documents, or none does. */
     record Or(List<PlanNode> inputs) implements PlanNode {
         public Or {
             inputs = List.copyOf(inputs);

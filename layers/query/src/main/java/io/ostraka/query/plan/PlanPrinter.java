@@ -83,8 +83,10 @@ public final class PlanPrinter {
                 filter(document, filter);
                 direction(document, backwards);
             }
-            case PlanNode.IndexScan scan ->
+            case PlanNode.IndexScan scan -> {
+                filter(document, scan.filter());
                 index(document, scan.index(), scan.bounds(), scan.backwards(), scan.multikey());
+            }
             case PlanNode.IdLookup(var index, var bounds) -> index(document, index, bounds, false, 0);
             case PlanNode.DistinctScan scan -> index(document, scan.index(), scan.bounds(), false, scan.multikey());
             case PlanNode.FirstPerKey first -> document.put("keyFields", new BsonInt64(first.fields()));
@@ -222,7 +224,14 @@ public final class PlanPrinter {
                                 : " " + FilterPrinter.print(filter).toJson());
             }
             case PlanNode.IndexScan scan ->
-                text.append(scan.backwards() ? " backward" : "").append(bounds(scan.index(), scan.bounds()));
+                text.append(scan.backwards() ? " backward" : "")
+                        .append(bounds(scan.index(), scan.bounds()))
+                        .append(
+                                scan.filter().isEverything()
+                                        ? ""
+                                        : " "
+                                                + FilterPrinter.print(scan.filter())
+                                                        .toJson());
             case PlanNode.IdLookup(var index, var bounds) -> text.append(bounds(index, bounds));
             case PlanNode.DistinctScan scan -> text.append(bounds(scan.index(), scan.bounds()));
             case PlanNode.TextMatch match ->

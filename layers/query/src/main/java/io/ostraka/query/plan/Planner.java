@@ -6,13 +6,14 @@ import static io.ostraka.core.error.ErrorCode.NO_QUERY_EXECUTION_PLANS;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.Filter;
+import io.ostraka.query.filter.Filters;
 import io.ostraka.query.filter.GeoTests;
 import io.ostraka.query.filter.Intervals;
 import io.ostraka.query.filter.TextFilters;
 import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.index.IndexBounds;
-import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
+import io.ostraka.query.index.Multikey;
 import io.ostraka.query.projection.Projection;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.QueryLimits;
@@ -23,7 +24,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.bson.BsonNull;
 
 /**
  * Finds how a query can be answered, by the shape of the filter and the indexes alone: the longest equality prefix comes
@@ -34,9 +37,6 @@ public final class Planner {
     /** Plans by one index each that are compared. */
     private static final int CANDIDATES_MAX = 12;
 
-    private static final Comparator<Candidate> LIKELIEST_FIRST =
-            Comparator.comparingInt(Candidate::score).reversed().thenComparingInt(Candidate::width);
-
     private final FindQuery query;
     private final Optional<Set<FieldPath>> shardKey;
     private final QueryLimits limits;
@@ -45,12 +45,18 @@ public final class Planner {
     private final PlanEnd end;
 
     private Planner(
-            FindQuery query, List<PlannedIndex> indexes, Optional<Set<FieldPath>> shardKey, QueryLimits limits) {
-        this.query = query;
+            FindQuery original, List<PlannedIndex> indexes, Optional<Set<FieldPath>> shardKey, QueryLimits limits) {
+        Filter normal = Filters.normalize(original.filter());
+        // Folding a constant must not remove the condition that supplies scores or distances.
+        boolean special = TextFilters.isIn(original.filter())
+                ? !TextFilters.isIn(normal)
+                : normal instanceof Filter.Always
+                        && GeoTests.near(original.filter()).isPresent();
+        query = special ? original : original.filtered(normal);
         this.shardKey = shardKey;
         this.limits = limits;
         candidates = new IndexCandidates(query, indexes, limits);
-        end = new PlanEnd(query, shardKey);
+        end = new PlanEnd(original, shardKey);
         unions = new UnionPlans(query, indexes, limits, end);
     }
 
@@ -63,11 +69,7 @@ public final class Planner {
      */
     public static PlanNode plan(
             FindQuery query, List<PlannedIndex> indexes, Optional<List<IndexField>> shardKey, QueryLimits limits) {
-        Optional<Set<FieldPath>> paths =
-                shardKey.map(fields -> fields.stream().map(IndexField::path).collect(Collectors.toSet()));
-        return new Planner(WordPlans.withRules(query, indexes), indexes, paths, limits)
-                .plans()
-                .getFirst();
+        return candidates(query, indexes, shardKey, limits).getFirst();
     }
 
     /**
@@ -79,13 +81,23 @@ public final class Planner {
      */
     public static List<PlanNode> candidates(
             FindQuery query, List<PlannedIndex> indexes, Optional<List<IndexField>> shardKey, QueryLimits limits) {
+        return candidates(query, indexes, shardKey, limits, () -> true);
+    }
+
+    /** Returns all plans, with skip scans only if {@code mayReorder} allows them. They replace natural order with an unrelated field's. */
+    public static List<PlanNode> candidates(
+            FindQuery query,
+            List<PlannedIndex> indexes,
+            Optional<List<IndexField>> shardKey,
+            QueryLimits limits,
+            BooleanSupplier mayReorder) {
         Optional<Set<FieldPath>> paths =
                 shardKey.map(fields -> fields.stream().map(IndexField::path).collect(Collectors.toSet()));
-        return new Planner(WordPlans.withRules(query, indexes), indexes, paths, limits).plans();
+        return new Planner(WordPlans.withRules(query, indexes), indexes, paths, limits).plans(mayReorder);
     }
 
     /**
-     * The plan that looks at one entry for each different value of a path, where an index begins with it and says all that
+     * The plan that looks at one entry for each different value of a path, where an index has it and says all that
      * the query asks.
      *
      * @param query without a sort, and of all matching documents
@@ -108,35 +120,43 @@ public final class Planner {
             return Optional.empty();
         }
         Planner planner = new Planner(query, indexes, Optional.empty(), limits);
-        for (PlannedIndex index : indexes) {
-            IndexDefinition definition = index.definition();
-            IndexField first = definition.fields().getFirst();
-            if (definition.isOrdered()
-                    && first.isValue()
-                    && first.path().equals(path)
-                    && definition.isComplete()
-                    && definition.collation().isSimple()
-                    && !definition.hidden()) {
-                Candidate candidate = planner.candidates.candidate(index);
-                boolean all = query.filter().isEverything()
-                        || candidate.bounds().bounded() == 1 && candidate.decides(planner.candidates.bounded());
-                if (all) {
-                    return Optional.of(
-                            new PlanNode.DistinctScan(definition, candidate.bounds(), index.multikey(), path));
-                }
-            }
-        }
-        return Optional.empty();
+        return indexes.stream()
+                .filter(index -> index.definition().isOrdered()
+                        && index.definition().collation().isSimple()
+                        && !index.definition().hidden())
+                .map(planner.candidates::candidate)
+                .filter(candidate -> planner.listsValues(candidate, path))
+                .min(Comparator.comparingInt(candidate ->
+                        candidate.positionOf(path) - candidate.bounds().leadingPoints()))
+                .map(best ->
+                        new PlanNode.DistinctScan(best.index().definition(), best.bounds(), best.multikey(), path));
     }
 
-    private List<PlanNode> plans() {
+    /** Whether the keys within the bounds hold exactly the values that the matching documents have at a path. */
+    private boolean listsValues(Candidate candidate, FieldPath path) {
+        int at = candidate.positionOf(path);
+        if (at < 0 || query.filter().isEverything()) {
+            return at == 0 && candidate.index().definition().partialFilter().isEmpty();
+        }
+        ResidualFilter rest = candidates.residual(candidate);
+        return candidate.bounds().bounded() > 0
+                && !Multikey.isSet(candidate.multikey(), at)
+                && candidates.isUsable(candidate)
+                && !rest.needsDocuments()
+                && rest.onKeys().isEverything();
+    }
+
+    private List<PlanNode> plans(BooleanSupplier mayReorder) {
         Optional<PlanNode> only = only();
-        return only.isPresent() ? List.of(only.get()) : compared();
+        return only.isPresent() ? List.of(only.get()) : compared(mayReorder);
     }
 
     /** The one plan of a query that leaves no choice. */
     private Optional<PlanNode> only() {
         if (query.filter() instanceof Filter.Always(var matches) && !matches) {
+            query.hint()
+                    .filter(hint -> !hint.isEmpty() && !"$natural".equals(hint.firstName()))
+                    .ifPresent(candidates::hinted);
             return Optional.of(end.finish(new PlanNode.Eof(), true));
         }
         Optional<RawDocument> hint = query.hint();
@@ -189,7 +209,7 @@ public final class Planner {
     }
 
     /** Plans by the indexes that bound the query or give its order, the likeliest first. */
-    private List<PlanNode> compared() {
+    private List<PlanNode> compared(BooleanSupplier mayReorder) {
         List<Candidate> usable = new ArrayList<>();
         PlanMemory memory = new PlanMemory();
         for (PlannedIndex index : candidates.indexes()) {
@@ -200,24 +220,28 @@ public final class Planner {
                             return List.of(end.finish(new PlanNode.Eof(), true));
                         }
                     }
-                    if (candidate.bounds().bounded() > 0 || candidate.isSorted()) {
+                    if (candidate.isSelective()
+                            || candidate.isSorted()
+                            || candidate.bounds().isSkipScan()) {
                         usable.add(candidate);
                         if (!memory.tryAdd(candidate.bounds())) {
                             // The request's own charge covers one large candidate.
-                            usable.sort(LIKELIEST_FIRST);
+                            usable.sort(Candidate.LIKELIEST_FIRST);
                             usable.subList(1, usable.size()).clear();
                         }
                     }
                 }
             }
         }
-        usable.sort(LIKELIEST_FIRST);
+        usable.sort(Candidate.LIKELIEST_FIRST);
         if (!usable.isEmpty() && usable.getFirst().score() >= Candidate.ONE_DOCUMENT) {
             return List.of(over(usable.getFirst()));
         }
         List<PlanNode> plans = new ArrayList<>();
+        List<PlanNode> skipScans = new ArrayList<>();
         for (Candidate candidate : usable.subList(0, Math.min(usable.size(), CANDIDATES_MAX))) {
-            plans.add(over(candidate));
+            (candidate.bounds().isSkipScan() && !candidate.isSelective() && !ordersBy(candidate) ? skipScans : plans)
+                    .add(over(candidate));
         }
         List<PlanNode> disjunctions = unions.plans();
         boolean bounds = !usable.isEmpty() && usable.getFirst().bounds().bounded() > 0;
@@ -226,7 +250,16 @@ public final class Planner {
         if (!bounds && (plans.isEmpty() || !query.metadata().contains(Metadata.INDEX_KEY))) {
             plans.add(overCollection(query.backwards()));
         }
+        if (!skipScans.isEmpty() && mayReorder.getAsBoolean()) {
+            plans.addAll(skipScans);
+        }
         return plans;
+    }
+
+    /** Whether the index supplies the order, as opposed to the filter fixing every sorted field. */
+    private boolean ordersBy(Candidate candidate) {
+        return candidate.isSorted()
+                && query.sort().parts().stream().anyMatch(part -> candidate.positionOf(part.path()) == 0);
     }
 
     private void checkMetadata(boolean near, boolean words) {
@@ -271,29 +304,30 @@ public final class Planner {
     }
 
     private PlanNode over(Candidate candidate) {
-        boolean decided = candidate.decides(candidates.bounded());
+        ResidualFilter rest = candidates.residual(candidate);
+        boolean decided = !rest.needsDocuments();
         boolean sorted = query.sort().isEmpty() || candidate.isSorted();
         if (decided
                 && sorted
                 && shardKey.isEmpty()
                 && query.metadata().isEmpty()
                 && query.read().filter(Set::isEmpty).isPresent()) {
-            return end.finish(candidate.scan(false), true);
+            return end.finish(candidate.scan(false, rest.onKeys()), true);
         }
         if (decided && sorted && isCovered(candidate)) {
-            return end.finish(end.owned(candidate.scan(true)), true);
+            return end.finish(end.owned(candidate.scan(true, rest.onKeys())), true);
         }
         if (decided && query.countOnly() && holdsShardKey(candidate)) {
-            return end.finish(end.owned(candidate.scan(shardKey.isPresent())), true);
+            return end.finish(end.owned(candidate.scan(shardKey.isPresent(), rest.onKeys())), true);
         }
-        Filter rest = decided ? Filter.EVERYTHING : query.filter();
+
         if (!sorted) {
             Optional<PlanNode> merged = MergedScans.of(candidate, rest, query.sort(), candidates, limits);
             if (merged.isPresent()) {
                 return end.finish(end.owned(merged.get()), true);
             }
         }
-        return end.finish(end.owned(new PlanNode.Fetch(candidate.scan(false), rest)), sorted);
+        return end.finish(end.owned(rest.fetch(candidate)), sorted);
     }
 
     private boolean isCovered(Candidate candidate) {
@@ -301,6 +335,7 @@ public final class Planner {
                 && candidate.multikey() == 0
                 && candidate.index().definition().isOrdered()
                 && candidate.index().definition().collation().isSimple() // others hold no strings, only their places
+                && (query.projection().isEmpty() || !selectsMissing(candidate.bounds()))
                 && holdsShardKey(candidate)
                 && query.metadata().isEmpty()
                 && query.projection()
@@ -308,6 +343,12 @@ public final class Planner {
                         .or(query::read)
                         .map(candidate::holds)
                         .orElse(false);
+    }
+
+    /** A covered projection shows a missing field as null. That is avoided where the filter selects such documents, and in a skip scan. */
+    private static boolean selectsMissing(IndexBounds bounds) {
+        return bounds.isSkipScan()
+                || bounds.fields().stream().anyMatch(field -> !field.isAll() && field.contains(BsonNull.VALUE));
     }
 
     private boolean holdsShardKey(Candidate candidate) {

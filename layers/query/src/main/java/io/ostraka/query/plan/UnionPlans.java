@@ -1,18 +1,37 @@
 package io.ostraka.query.plan;
 
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.query.filter.Filter;
-import io.ostraka.query.filter.Intervals;
+import io.ostraka.query.filter.FilterBounds;
+import io.ostraka.query.filter.FilterPrinter;
+import io.ostraka.query.filter.Filters;
+import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.run.QueryLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.IntStream;
 
-/** Plans of a disjunction: each part by an index of its own. */
+/** Plans an {@code $or} with one index scan per branch. Each scan also uses the conditions beside the {@code $or}. */
 final class UnionPlans {
+    private static final int MAX_DISJUNCTIONS = 2;
+    private static final int MAX_INDEXES_PER_BRANCH = 3;
+
+    /** Up to this many combinations of indexes are all compared. */
+    private static final int MAX_COMBINATIONS = 9;
+
+    /** Limits the size of the outer conditions times the number of branches that repeat them. */
+    private static final int MAX_REPEATED_BYTES = 256 << 10;
+
+    private record Scan(Candidate candidate, ResidualFilter rest) {}
+
     private final FindQuery query;
     private final List<PlannedIndex> indexes;
     private final QueryLimits limits;
     private final PlanEnd end;
+    private final PlanMemory memory = new PlanMemory();
 
     UnionPlans(FindQuery query, List<PlannedIndex> indexes, QueryLimits limits, PlanEnd end) {
         this.query = query;
@@ -21,72 +40,183 @@ final class UnionPlans {
         this.end = end;
     }
 
-    /** Those there are, the ones that sort first. */
+    /** Returns the plans, those that need no sort first. */
     List<PlanNode> plans() {
         List<PlanNode> plans = new ArrayList<>();
-        if (!query.sort().isEmpty()) {
-            branches(true)
-                    .filter(scans -> PlanMemory.tryMerge(scans.size(), query.filter()))
-                    .ifPresent(scans -> plans.add(end.finish(
-                            end.owned(new PlanNode.SortMerge(
-                                    scans.stream()
-                                            .<PlanNode>map(scan -> new PlanNode.Fetch(scan, query.filter()))
-                                            .toList(),
-                                    query.sort())),
-                            true)));
+        List<Filter> conditions = Filters.conjuncts(query.filter());
+        for (int at = 0, planned = 0; at < conditions.size() && planned < MAX_DISJUNCTIONS; at++) {
+            if (conditions.get(at) instanceof Filter.Or or && !isOnOnePath(or)) {
+                planned += new Branches(conditions, at).addPlans(plans) ? 1 : 0;
+            }
         }
-        union().ifPresent(union -> plans.add(end.finish(
-                end.owned(new PlanNode.Fetch(union, query.filter())),
-                query.sort().isEmpty())));
         return plans;
     }
 
-    /** The records of all parts, each once, where all parts have an index. */
+    /** One scan answers such an {@code $or}, unless its branches need different partial indexes or several array elements. */
+    private boolean isOnOnePath(Filter.Or or) {
+        return or.any().getFirst() instanceof Filter.Field first
+                && or.any().stream()
+                        .allMatch(branch -> branch instanceof Filter.Field field
+                                && field.path().equals(first.path())
+                                && field.test() instanceof ValueTest.Compare)
+                && indexes.stream()
+                        .allMatch(index -> index.definition().partialFilter().isEmpty());
+    }
+
+    /** Returns a superset of the matching records, if every branch of an {@code $or} has an index. */
     Optional<PlanNode> union() {
-        return branches(false).map(PlanNode.Or::new);
+        return Filters.conjuncts(query.filter()).stream()
+                .filter(Filter.Or.class::isInstance)
+                .flatMap(or -> combinations(new Branches(List.of(or), 0).options).stream())
+                .findFirst()
+                .map(scans -> records(scans, false));
     }
 
-    /** @param sorted whether each must give the order that is asked for */
-    private Optional<List<PlanNode>> branches(boolean sorted) {
-        Optional<Filter.Or> or = switch (query.filter()) {
-            case Filter.Or whole -> Optional.of(whole);
-            case Filter.And(var all) ->
-                all.stream()
-                        .filter(part -> part instanceof Filter.Or)
-                        .map(part -> (Filter.Or) part)
-                        .findFirst();
-            case Filter.Field _, Filter.Nor _, Filter.Expr _, Filter.Schema _, Filter.Text _, Filter.Always _ ->
-                Optional.empty();
-        };
-        if (or.isEmpty()) {
-            return Optional.empty();
+    private static PlanNode records(List<Scan> scans, boolean filtered) {
+        return new PlanNode.Or(scans.stream()
+                .map(scan -> scan.candidate.scan(false, filtered ? scan.rest.onKeys() : Filter.EVERYTHING))
+                .toList());
+    }
+
+    /** Picks one scan for each branch: in every way if there are few, or else each branch's first, second and third. */
+    private static List<List<Scan>> combinations(List<List<Scan>> options) {
+        long count = options.isEmpty() ? 0 : 1;
+        int most = 0;
+        for (List<Scan> branch : options) {
+            int size = Math.min(branch.size(), MAX_INDEXES_PER_BRANCH);
+            count = Math.min(count * size, Integer.MAX_VALUE);
+            most = Math.max(most, size);
         }
-        List<PlanNode> scans = new ArrayList<>();
-        PlanMemory memory = new PlanMemory();
-        for (Filter part : or.get().any()) {
-            FindQuery branch = FindQuery.of(part).collated(query.collation());
-            FindQuery asked = sorted ? branch.sorted(query.sort()) : branch;
-            Optional<Candidate> best = Candidate.best(ofBranch(new IndexCandidates(asked, indexes, limits), sorted));
-            if (best.isEmpty()) {
-                return Optional.empty();
+        boolean all = count <= MAX_COMBINATIONS;
+        List<List<Scan>> combinations = new ArrayList<>();
+        for (int number = 0; number < (all ? count : most); number++) {
+            List<Scan> picked = new ArrayList<>();
+            int digits = number;
+            for (List<Scan> branch : options) {
+                int size = Math.min(branch.size(), MAX_INDEXES_PER_BRANCH);
+                picked.add(branch.get(digits % size));
+                digits /= all ? size : 1;
             }
-            memory.add(best.get().bounds());
-            scans.add(best.get().scan(false));
+            combinations.add(picked);
         }
-        return Optional.of(scans);
+        return combinations;
     }
 
-    private static List<Candidate> ofBranch(IndexCandidates of, boolean sorted) {
-        List<Candidate> candidates = new ArrayList<>();
-        for (PlannedIndex index : of.indexes()) {
-            for (Candidate candidate : of.candidates(index)) {
-                boolean none = candidate.bounds().fields().stream().anyMatch(Intervals::isNone);
-                boolean bounds = candidate.bounds().bounded() > 0 && (!sorted || candidate.isSorted());
-                if (of.isUsable(candidate) && (bounds || none)) {
-                    candidates.add(candidate);
+    /** The ways to scan each branch of one {@code $or}. */
+    private final class Branches {
+        private final List<List<Scan>> options = new ArrayList<>();
+
+        /** Whether each branch tests all conditions, so that the union's documents need no further test. */
+        private boolean complete = !Filters.hasExpression(query.filter());
+
+        private long repeatedBytes;
+
+        Branches(List<Filter> conditions, int at) {
+            if (!expand(conditions, at)) {
+                options.clear();
+            }
+        }
+
+        private boolean expand(List<Filter> conditions, int at) {
+            List<Filter> branches = ((Filter.Or) conditions.get(at)).any();
+            List<Filter> outer = new ArrayList<>(conditions);
+            outer.remove(at);
+            repeatedBytes += outer.isEmpty()
+                    ? 0
+                    : (long) branches.size()
+                            * RawDocument.of(FilterPrinter.print(Filters.and(outer)))
+                                    .size();
+            boolean repeated = repeatedBytes <= MAX_REPEATED_BYTES;
+            complete &= repeated;
+            for (Filter branch : branches) {
+                QueryMemory.current().checkInterrupted();
+                List<Filter> own = Filters.conjuncts(branch);
+                List<Filter> all = new ArrayList<>(repeated ? outer : List.of());
+                int start = repeated ? at : 0;
+                all.addAll(start, own);
+                List<Scan> scans = scans(Filters.and(all), branch);
+                if (scans.isEmpty()) {
+                    OptionalInt nested = IntStream.range(0, own.size())
+                            .filter(i -> own.get(i) instanceof Filter.Or)
+                            .findFirst();
+                    if (nested.isEmpty() || !expand(all, start + nested.getAsInt())) {
+                        return false;
+                    }
+                } else {
+                    options.add(scans);
                 }
             }
+            return true;
         }
-        return candidates;
+
+        private List<Scan> scans(Filter filter, Filter branch) {
+            IndexCandidates candidates = new IndexCandidates(
+                    FindQuery.of(filter).collated(query.collation()).sorted(query.sort()), indexes, limits);
+            List<Candidate> usable = new ArrayList<>();
+            for (PlannedIndex index : indexes) {
+                for (Candidate candidate : candidates.candidates(index)) {
+                    if (candidate.isSelective()
+                            && candidates.isUsable(candidate)
+                            && (filter.equals(branch) || uses(candidate, branch))) {
+                        usable.add(candidate);
+                    }
+                }
+            }
+            usable.sort(Candidate.LIKELIEST_FIRST);
+            List<Scan> scans = new ArrayList<>();
+            for (Candidate candidate : usable) {
+                if (scans.isEmpty()) {
+                    memory.add(candidate.bounds());
+                } else if (usable.getFirst().score() >= Candidate.ONE_DOCUMENT || !memory.tryAdd(candidate.bounds())) {
+                    break;
+                }
+                scans.add(new Scan(candidate, candidates.residual(candidate)));
+            }
+            return scans;
+        }
+
+        /** A scan that only the outer conditions bound would repeat for every branch what one scan does. */
+        private static boolean uses(Candidate candidate, Filter branch) {
+            return !candidate.index().definition().isComplete()
+                    || candidate.bounds().over().stream()
+                            .anyMatch(field -> !FilterBounds.of(branch, field.path(), true)
+                                    .intervals()
+                                    .isAll());
+        }
+
+        /** Returns false if a branch has no index. */
+        boolean addPlans(List<PlanNode> plans) {
+            if (!query.sort().isEmpty() && (complete || PlanMemory.tryMerge(options.size(), query.filter()))) {
+                combinations(options.stream()
+                                .map(branch -> branch.stream()
+                                        .filter(scan -> scan.candidate.isSorted())
+                                        .toList())
+                                .toList())
+                        .forEach(scans -> plans.add(
+                                end.finish(end.owned(new PlanNode.SortMerge(documents(scans), query.sort())), true)));
+            }
+            combinations(options)
+                    .forEach(scans -> plans.add(
+                            end.finish(end.owned(unordered(scans)), query.sort().isEmpty())));
+            return !options.isEmpty();
+        }
+
+        private PlanNode unordered(List<Scan> scans) {
+            if (!complete) {
+                return new PlanNode.Fetch(records(scans, false), query.filter());
+            }
+            Filter common = scans.getFirst().rest.onDocuments();
+            return scans.stream().allMatch(scan -> scan.rest.onDocuments().equals(common))
+                    ? new PlanNode.Fetch(records(scans, true), common)
+                    : new PlanNode.Or(documents(scans));
+        }
+
+        private List<PlanNode> documents(List<Scan> scans) {
+            return scans.stream()
+                    .map(scan -> complete
+                            ? scan.rest.fetch(scan.candidate)
+                            : new PlanNode.Fetch(scan.candidate.scan(false), query.filter()))
+                    .toList();
+        }
     }
 }

@@ -54,11 +54,7 @@ final class WordPlans {
         for (PlannedIndex index : candidates.indexes()) {
             for (Candidate candidate :
                     index.definition().hidden() ? List.<Candidate>of() : candidates.candidates(index)) {
-                if (index.definition().method() instanceof AccessMethod.Text
-                        && index.definition()
-                                .partial()
-                                .map(asked -> IndexCandidates.implies(query.filter(), asked))
-                                .orElse(true)) {
+                if (index.definition().method() instanceof AccessMethod.Text && candidates.coversFilter(index)) {
                     PlanNode scan = candidate.scan(false);
                     return end.finish(
                             end.owned(new PlanNode.TextMatch(

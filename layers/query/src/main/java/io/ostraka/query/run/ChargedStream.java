@@ -1,5 +1,6 @@
 package io.ostraka.query.run;
 
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.memory.ParsedSize;
@@ -7,6 +8,7 @@ import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.query.value.ValueSize;
 import java.util.List;
+import java.util.Set;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -16,10 +18,14 @@ import org.jspecify.annotations.Nullable;
 public final class ChargedStream implements DocumentStream {
     private static final long OPEN_PLAN_BYTES = 4 << 10;
 
+    private static final Set<String> RANDOM = Set.of("$rand", "$sample", "$sampleRate");
+
     private final DocumentStream input;
+    private final List<RawDocument> stages;
     private final OperatorMemory memory;
 
-    private ChargedStream(DocumentStream input, long bytes, RunContext context) {
+    private ChargedStream(DocumentStream input, List<RawDocument> stages, long bytes, RunContext context) {
+        this.stages = stages;
         this.input = input;
         memory = new OperatorMemory("A nested pipeline", context);
         try {
@@ -35,6 +41,7 @@ public final class ChargedStream implements DocumentStream {
             DocumentStream stream, List<RawDocument> stages, BsonDocument let, RunContext context) {
         return new ChargedStream(
                 stream,
+                stages,
                 OPEN_PLAN_BYTES
                         + ParsedSize.retained(ParsedSize.of(stages))
                         + new ValueSize("let").add(let).heapBytes(),
@@ -64,5 +71,20 @@ public final class ChargedStream implements DocumentStream {
     public void close() {
         memory.close();
         input.close();
+    }
+
+    @Override
+    public boolean isRandom() {
+        return stages.stream().anyMatch(ChargedStream::namesRandomOperator);
+    }
+
+    private static boolean namesRandomOperator(RawDocument document) {
+        for (RawCursor field = document.cursor(); field.next(); ) {
+            if (RANDOM.contains(field.name())
+                    || ((field.isDocument() || field.isArray()) && namesRandomOperator(field.document()))) {
+                return true;
+            }
+        }
+        return false;
     }
 }

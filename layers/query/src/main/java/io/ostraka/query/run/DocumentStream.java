@@ -19,6 +19,11 @@ public interface DocumentStream extends AutoCloseable {
         return skipped;
     }
 
+    /** Whether this is a nested pipeline that can give other documents each time it runs. */
+    default boolean isRandom() {
+        return false;
+    }
+
     @Override
     void close();
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -32,7 +33,15 @@ public sealed interface Stage {
     /** The internal field that marks the shard half or the merging half of a split stage. */
     String PART = "$ostrakaPart";
 
-    record Match(Filter filter, BsonDocument source) implements Stage {}
+    record Match(Filter filter, BsonDocument source) implements Stage {
+        /** Splits a valid filter into the conditions that must all hold. */
+        public static Stream<BsonDocument> conditions(BsonDocument match) {
+            return match.entrySet().stream()
+                    .flatMap(field -> field.getKey().equals("$and")
+                            ? field.getValue().asArray().stream().flatMap(each -> conditions(each.asDocument()))
+                            : Stream.of(new BsonDocument(field.getKey(), field.getValue())));
+        }
+    }
 
     /**
      * {@code $project}, {@code $addFields}, {@code $set} and {@code $unset}.

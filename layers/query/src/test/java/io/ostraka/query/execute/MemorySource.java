@@ -7,8 +7,10 @@ import io.ostraka.query.TestRun;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.query.index.IndexKeys;
+import io.ostraka.query.index.Multikey;
 import io.ostraka.query.plan.PlannedIndex;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -38,7 +40,7 @@ public final class MemorySource implements Source {
             for (RawDocument document : documents) {
                 multikey |= keys.of(document).multikey();
             }
-            indexes.add(new PlannedIndex(definition, multikey));
+            indexes.add(new PlannedIndex(definition, Multikey.tracked(definition, 0, multikey)));
         }
     }
 
@@ -66,12 +68,42 @@ public final class MemorySource implements Source {
 
     @Override
     public Walk<Entry> entries(IndexDefinition index, IndexKeyRange range, boolean backwards) {
-        List<Entry> entries = new ArrayList<>(all.computeIfAbsent(index.name(), _ -> entries(index)));
+        List<Entry> entries =
+                new ArrayList<>(all.computeIfAbsent(index.toDocument().toString(), _ -> entries(index)));
         entries.removeIf(entry -> !range.contains(entry.key()));
         Comparator<Entry> order = Comparator.comparing((Entry entry) -> new KeyString(entry.key(), entry.typeBits()))
                 .thenComparing(Entry::id);
         entries.sort(backwards ? order.reversed() : order);
         return new ListWalk<>(entries.iterator());
+    }
+
+    @Override
+    public Walk<Entry> entries(IndexDefinition index, List<IndexKeyRange> ranges, boolean backwards, boolean keys) {
+        Walk<Entry> entries = Source.super.entries(index, ranges, backwards, keys);
+        return new Walk<>() {
+            private byte[] target;
+
+            @Override
+            public void seek(byte[] key) {
+                target = key;
+            }
+
+            @Override
+            public Entry next() {
+                Entry entry = entries.next();
+                while (entry != null
+                        && target != null
+                        && (Arrays.compareUnsigned(entry.key(), target) >= 0) == backwards) {
+                    entry = entries.next();
+                }
+                return entry;
+            }
+
+            @Override
+            public void close() {
+                entries.close();
+            }
+        };
     }
 
     private List<Entry> entries(IndexDefinition index) {

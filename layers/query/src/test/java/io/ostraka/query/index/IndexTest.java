@@ -57,7 +57,7 @@ class IndexTest {
         BsonArray decoded = new BsonArray();
         found.keys().forEach(key -> decoded.add(new BsonArray(key.decode(index.descending()))));
         assertThat(decoded).isEqualTo(BsonArray.parse(keys));
-        assertThat(found.multikey()).isEqualTo(multikey);
+        assertThat(found.multikey() & ~Multikey.NESTED).isEqualTo(multikey);
     }
 
     @ParameterizedTest

@@ -45,7 +45,11 @@ class LookupBatcherTest {
         List<RawDocument> others = any.documents(20);
         String join = "{$lookup: {from: 'others', localField: '%s', foreignField: '%s', as: 'all'}}"
                 .formatted(any.one(FIELDS), any.one(FIELDS));
-        for (String pipeline : List.of("[" + join + "]", "[" + join + ", {$unwind: '$all'}]")) {
+        String correlated = "[{$lookup: {from: 'others', let: {v: '$" + any.one(FIELDS)
+                + "'}, as: 'all', pipeline: [{$match: {_id: {$gt: 2}, $expr: {$and: [{$eq: ['$$v', '$" + any.one(FIELDS)
+                + "']}]}}}, {$sort: {_id: -1}}, {$limit: 2}, {$set: {v: '$$v'}}]}}]";
+        String counted = "[" + join.replace("as:", "pipeline: [{$count: 'n'}], as:") + "]";
+        for (String pipeline : List.of("[" + join + "]", correlated, counted, "[" + join + ", {$unwind: '$all'}]")) {
             for (RunContext context : List.of(CONTEXT, FOLDING)) {
                 List<RawDocument> alone = new ArrayList<>();
                 documents.forEach(each -> alone.addAll(join(List.of(each), others, pipeline, context)));

@@ -21,7 +21,8 @@ class OptimizerTest {
             new RunContext(0, new BsonTimestamp(), () -> {}, new Random(1), QueryLimits.DEFAULT);
     private static final List<RawDocument> DOCUMENTS = parse("""
         {_id: 1, a: 1, b: [1, 2], c: {d: 1}}, {_id: 2, a: 2, b: [], c: [{d: 2}, {d: 1}]}, {_id: 3, b: 2},
-        {_id: 6, a: 1.0, c: [{d: [2]}]}, {_id: 7, a: null}, {_id: 4, c: 1, a: [1, 3], b: null}, {_id: 5, a: 1, b: [3, 1], c: {e: 2}}
+            {_id: 8, a: 9}, {_id: 9, a: 8, b: [null]},
+        {_id: 6, a: 1.0, c: [{d: [2]}]}, {_id: 7, a: null, c: [1]}, {_id: 4, c: 1, a: [1, 3], b: null}, {_id: 5, a: 1, b: [3, 1], c: {e: 2}}
         """);
     private static final List<RawDocument> STAGES = parse("""
         {$match: {a: 1}}, {$match: {b: 1, _id: {$gt: 1}}}, {$match: {'c.d': 1}}, {$match: {a: null}},
@@ -33,7 +34,11 @@ class OptimizerTest {
         {$project: {a: 1}}, {$project: {_id: 0, b: 1, 'c.d': 1}}, {$project: {a: '$b'}}, {$unset: 'a'}, {$unset: '_id'},
         {$set: {a: '$b'}}, {$set: {'c.d': 1}}, {$set: {b: '$$ROOT'}}, {$project: {a: {$getField: 'c'}}},
         {$unwind: '$b'}, {$unwind: {path: '$c', includeArrayIndex: 'a', preserveNullAndEmptyArrays: true}},
-        {$sort: {a: -1}}, {$limit: 3}, {$skip: 1}, {$replaceWith: {a: '$b', c: '$a'}}, {$count: 'a'},
+        {$set: {'c.e': 1}}, {$unset: 'c.e'}, {$unwind: '$c.d'}, {$match: {'c.d': null}}, {$match: {'c.e': {$ne: 2}}},
+            {$unionWith: 'other'}, {$sort: {'c.d': 1}}, {$limit: 2}, {$bucketAuto: {groupBy: '$a', buckets: 2}},
+            {$graphLookup: {from: 'other', startWith: {$max: '$a'}, connectFromField: 'x', connectToField: '_id', as: 'c'}},
+            {$setWindowFields: {sortBy: {a: 1}, output: {b: {$rank: {}}, c: {$shift: {output: '$_id', by: 2}}}}},
+            {$sort: {a: -1}}, {$limit: 3}, {$skip: 1}, {$replaceWith: {a: '$b', c: '$a'}}, {$count: 'a'},
         {$group: {_id: '$a', b: {$push: '$b'}}}, {$sortByCount: '$c'},
         {$group: {_id: 0, a: {$top: {sortBy: {c: -1}, output: '$_id'}}}},
         {$bucket: {groupBy: '$a', boundaries: [0, 2], default: 9, output: {b: {$push: '$c'}}}},

@@ -43,13 +43,23 @@ class PlanTest {
             "{b: 1, a: -1, c: 1}",
             "{c: 'hashed'}",
             "{b: -1}",
+            "{a: 1, 'a.b': 1}",
+            "{'a.0': 1, b: 1}",
+            "{c: -1, 'a.b.c': 1, 'a.c': 1}",
+            "{b: 1, c: 'hashed', a: 1}",
             "{'a.b': 1, 'a.c': -1}",
             "{a: 1, 'b.a': 1}",
             "{'$**': 1}",
             "{'a.$**': -1}",
             "{b: -1, 'a.$**': 1, c: 1}");
-    private static final List<String> OPTIONS =
-            List.of("{}", "{}", "{sparse: true}", "{partialFilterExpression: {b: {$gt: 1}}}", "{hidden: true}");
+    private static final List<String> OPTIONS = List.of(
+            "{}",
+            "{}",
+            "{sparse: true}",
+            "{partialFilterExpression: {b: {$gt: 1}}}",
+            "{hidden: true}",
+            "{partialFilterExpression: {a: {$exists: true}}}",
+            "{partialFilterExpression: {$or: [{'a.b': {$lte: 3}}, {c: {$in: [null, 1, 2, 'a']}}]}}");
 
     private static IndexDefinition index(String key) {
         return IndexDefinition.parse(RawDocument.of(
@@ -112,14 +122,18 @@ class PlanTest {
         SortPattern sort = SortPattern.parse(RawDocument.of(any.sort()));
         MemorySource source = new MemorySource(documents, indexes);
         FindQuery query = FindQuery.of(filter).sorted(sort);
-        PlanNode plan = Planner.plan(query, source.indexes(), Optional.empty(), QueryLimits.DEFAULT);
 
         DocumentTest test = FilterCompiler.compile(filter, CONTEXT);
         List<RawDocument> expected = documents.stream().filter(test::test).toList();
-        List<RawDocument> found = run(plan, source);
-        assertThat(found).as(PlanPrinter.tree(plan)).containsExactlyInAnyOrderElementsOf(expected);
-        List<KeyString> keys = found.stream().map(sort::keyOf).toList();
-        assertThat(keys).as(PlanPrinter.tree(plan)).isSorted();
+        for (PlanNode plan : Planner.candidates(query, source.indexes(), Optional.empty(), QueryLimits.DEFAULT)) {
+            List<RawDocument> found = run(plan, source);
+            assertThat(found)
+                    .as(() -> text + "\n" + PlanPrinter.tree(plan))
+                    .containsExactlyInAnyOrderElementsOf(expected);
+            assertThat(found.stream().map(sort::keyOf).toList())
+                    .as(() -> sort + "\n" + PlanPrinter.tree(plan))
+                    .isSorted();
+        }
 
         PlanNode count =
                 Planner.plan(FindQuery.of(filter).counting(), source.indexes(), Optional.empty(), QueryLimits.DEFAULT);
@@ -216,11 +230,11 @@ class PlanTest {
                 "{}|{a: 1}|FETCH;  IXSCAN a_b a: [[MinKey, MaxKey]] b: [[MinKey, MaxKey]]",
                 "{}|{b: 1}|SORT {\"b\": 1};  COLLSCAN",
                 "{z: 1}|{}|COLLSCAN {\"z\": {\"$eq\": 1}}",
-                "{$or: [{a: 1}, {c: 2}]}|{}|FETCH {\"$or\": [{\"a\": {\"$eq\": 1}}, {\"c\": {\"$eq\": 2}}]};  OR;    IXSCAN a_b a: [[1, 1]] b: [[MinKey, MaxKey]];    IXSCAN c c: [[2, 2]]",
-                "{a: 1, z: 2}|{}|FETCH {\"$and\": [{\"a\": {\"$eq\": 1}}, {\"z\": {\"$eq\": 2}}]};  IXSCAN a_b a: [[1, 1]] b: [[MinKey, MaxKey]]",
+                "{$or: [{a: 1}, {c: 2}]}|{}|FETCH;  OR;    IXSCAN a_b a: [[1, 1]] b: [[MinKey, MaxKey]];    IXSCAN c c: [[2, 2]]",
+                "{a: 1, z: 2}|{}|FETCH {\"z\": {\"$eq\": 2}};  IXSCAN a_b a: [[1, 1]] b: [[MinKey, MaxKey]]",
                 "{$expr: {$eq: ['$c', 5]}}|{}|FETCH {\"$expr\": {\"$eq\": [\"$c\", 5]}};  IXSCAN c c: [[5, 5]]",
                 "{$expr: {$gt: [{$add: [1, 2]}, '$c']}}|{}|FETCH {\"$expr\": {\"$gt\": [{\"$add\": [1, 2]}, \"$c\"]}};  IXSCAN c c: [[MinKey, 3)]",
-                "{a: /^ab/}|{}|FETCH {\"a\": {\"$regex\": \"^ab\"}};  IXSCAN a_b a: [[\"ab\", \"ac\"), [{\"$regularExpression\": {\"pattern\": \"^ab\", \"options\": \"\"}}, {\"$regularExpression\": {\"pattern\": \"^ab\", \"options\": \"\"}}]] b: [[MinKey, MaxKey]]"
+                "{a: /^ab/}|{}|FETCH;  IXSCAN a_b a: [[\"ab\", \"ac\"), [{\"$regularExpression\": {\"pattern\": \"^ab\", \"options\": \"\"}}, {\"$regularExpression\": {\"pattern\": \"^ab\", \"options\": \"\"}}]] b: [[MinKey, MaxKey]] {\"a\": {\"$regex\": \"^ab\"}}"
             })
     void choosesAsWritten(String filter, String sort, String tree) {
         List<PlannedIndex> indexes = List.of(

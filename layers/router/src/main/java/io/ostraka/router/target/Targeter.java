@@ -11,6 +11,7 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterBounds;
 import io.ostraka.query.filter.FilterFolding;
 import io.ostraka.query.filter.FilterPrinter;
+import io.ostraka.query.filter.Filters;
 import io.ostraka.query.filter.Interval;
 import io.ostraka.query.filter.Intervals;
 import io.ostraka.query.index.IndexBounds;
@@ -49,11 +50,12 @@ public final class Targeter {
     private Targeter() {}
 
     /** @param collation the request's; another than the simple one makes strings equal that lie in different chunks */
-    public static Target of(Routing routing, Filter filter, Optional<RawDocument> collation) {
+    public static Target of(Routing routing, Filter original, Optional<RawDocument> collation) {
         if (routing.table().isEmpty()) {
             return new Target(routing.shards(), Optional.empty());
         }
         RoutingTable table = routing.table().get();
+        Filter filter = Filters.normalize(original);
         Collation rules = routing.collation(collation);
         IndexBounds bounds = bounds(table.key(), filter, rules);
         if (bounds.ranges().isEmpty()) {

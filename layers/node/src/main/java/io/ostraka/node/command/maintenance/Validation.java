@@ -17,6 +17,7 @@ import io.ostraka.node.write.Indexer;
 import io.ostraka.query.execute.Source;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.index.IndexKeys;
+import io.ostraka.query.index.Multikey;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.RecordStore;
@@ -151,7 +152,7 @@ public final class Validation {
                 report(index, "record " + id + " has no entry in the index " + index.name());
             }
         }
-        if ((keys.multikey() & ~index.multikey()) != 0) {
+        if (Multikey.missing(index.definition(), index.multikey(), keys.multikey()) != 0) {
             report(index, "record " + id + " has an array, but index " + index.name() + " is not marked multikey");
         }
         return keys.keys().size();

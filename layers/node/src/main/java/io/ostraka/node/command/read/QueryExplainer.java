@@ -153,7 +153,7 @@ public final class QueryExplainer {
                 PlanConsumer use = execution -> counted.run(execution.documents(), context);
                 Optional<PlanChoice> choice = opened.collection()
                         .map(entry -> special.map(chosen -> PlanChoice.only(chosen.plan()))
-                                .orElseGet(() -> selection.choose(opened.view(), entry)));
+                                .orElseGet(() -> selection.chooseByTrial(opened.view(), entry)));
                 stages.add(new BsonDocument("$cursor", parts(opened, namespace, selection, choice, use, verbosity)));
             }
             if (verbosity == QUERY_PLANNER || pipeline.hasOwnDocuments()) {
@@ -175,7 +175,7 @@ public final class QueryExplainer {
             Verbosity verbosity,
             Operation operation) {
         Selection selection = Selection.of(query, reading.context(operation).with(query.collation()));
-        Optional<PlanChoice> choice = opened.collection().map(entry -> selection.choose(opened.view(), entry));
+        Optional<PlanChoice> choice = opened.collection().map(entry -> selection.chooseByTrial(opened.view(), entry));
         return parts(opened, namespace, selection, choice, use, verbosity);
     }
 

@@ -1,0 +1,204 @@
+package io.ostraka.acceptance.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoDatabase;
+import io.ostraka.server.embedded.ClusterSettings;
+import io.ostraka.server.embedded.EmbeddedCluster;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks what queries examine, by the profiler, and that a collection scan gives the same answers. */
+class PlannerTest {
+    private static EmbeddedCluster cluster;
+    private static MongoClient client;
+    private static MongoDatabase database;
+
+    @BeforeAll
+    static void start() {
+        cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(1));
+        try (MongoClient router = MongoClients.create(cluster.connectionString())) {
+            String host = router.getDatabase("config")
+                    .getCollection("shards")
+                    .find()
+                    .first()
+                    .getString("host");
+            client = MongoClients.create("mongodb://" + host.replaceFirst(".*/", ""));
+        }
+        database = client.getDatabase("plans");
+        insert(
+                "c",
+                1_500,
+                i -> "a: " + i + ", e: 'e" + i + "', g: " + i % 3 + ", st: '" + (i % 100 == 0 ? "open" : "done")
+                        + "', o: {p: " + i + "}, items: [{v: " + i + "}], tags: ['common', 't" + i + "']");
+        run("{create: 'series', timeseries: {timeField: 't', metaField: 'm'}}");
+        for (String name : List.of("series", "plain")) {
+            insert(
+                    name,
+                    12_500,
+                    i -> "t: {$date: " + 1_000L * i + "}, m: {host: " + i % 10 + "}, v: "
+                            + (i == 5_000 ? "[-1, 99999]" : Integer.toString(i)) + (i == 9_000 ? "" : ", w: 1"));
+        }
+        run("{profile: 2}");
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        cluster.close();
+    }
+
+    private static void insert(String name, int count, IntFunction<String> fields) {
+        database.getCollection(name)
+                .insertMany(IntStream.range(0, count)
+                        .mapToObj(i -> Document.parse("{_id: " + i + ", " + fields.apply(i) + "}"))
+                        .toList());
+    }
+
+    private static Document run(String command) {
+        return database.runCommand(Document.parse(command));
+    }
+
+    private static void index(String name, String spec) {
+        run("{createIndexes: '" + name + "', indexes: [{name: 'i" + spec.hashCode() + "', key: " + spec + "}]}");
+    }
+
+    private static List<Document> aggregate(String name, String stages, String options) {
+        return run("{aggregate: '" + name + "', cursor: {batchSize: 20000}, pipeline: [" + stages + "]" + options + "}")
+                .get("cursor", Document.class)
+                .getList("firstBatch", Document.class);
+    }
+
+    private static long examined() {
+        Document entry = database.getCollection("system.profile")
+                .find()
+                .sort(new Document("$natural", -1))
+                .first();
+        return entry.get("keysExamined", Number.class).longValue()
+                + entry.get("docsExamined", Number.class).longValue();
+    }
+
+    private static void check(String name, String stages, int limit) {
+        List<Document> found = aggregate(name, stages, "");
+        assertThat(examined()).isLessThanOrEqualTo(limit);
+        assertThat(found).containsExactlyInAnyOrderElementsOf(aggregate(name, "{$redact: '$$KEEP'}, " + stages, ""));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            {e: 1}, partialFilterExpression: {e: {$exists: true}} | {$match: {e: 'e7'}} | 2
+            {a: 1}, partialFilterExpression: {a: {$gt: 100}} | {$match: {a: 700}} | 2
+            {y: 1}, sparse: true | {$match: {y: {$exists: true}}} | 0
+            {g: 1, a: 1} | {$match: {g: {$gte: 0}, a: 7}} | 20
+            {g: -1, a: -1} | {$match: {a: {$in: [7, 900]}}} | 20
+            {g: 1, a: 1} | {$match: {a: {$gt: 6, $lt: 12}}}, {$sort: {g: -1, a: -1}} | 30
+            {g: 1, st: 1, a: 1} | {$match: {g: 1, a: 7}} | 20
+            {g: 1, e: 1} | {$match: {g: 1, e: /777$/}} | 502
+            {'items.v': 1} | {$match: {items: {$elemMatch: {v: {$gt: 700, $lt: 705}}}}} | 8
+            {tags: 1, a: 1} | {$match: {tags: {$all: ['common', 't9']}}} | 2
+            {g: 1, a: 1}; {g: 1, e: 1} | {$match: {g: 1, $or: [{a: 7}, {e: 'e4'}]}} | 4
+            {a: 1}; {e: 1} | {$match: {$or: [{a: 7}, {$or: [{e: 'e1'}, {a: 9}]}]}} | 6
+            {st: 1} | {$match: {st: {$nin: ['done', null]}}} | 30
+            {'o.p': 1} | {$match: {o: {p: 7}}} | 2
+            {g: 1, a: 1} | {$group: {_id: '$g'}} | 12
+            {'o.p': 1} | {$set: {'o.y': 1}}, {$match: {'o.p': 7}} | 2
+            {a: 1} | {$unionWith: 'c'}, {$match: {a: 7}} | 4
+            {a: 1} | {$setWindowFields: {sortBy: {a: 1}, output: {r: {$rank: {}}}}}, {$limit: 3} | 6
+            {a: 1} | {$unwind: '$tags'}, {$sort: {a: -1}}, {$limit: 4} | 8
+            {a: 1} | {$lookup: {from: 'c', localField: 'g', foreignField: 'a', as: 'j'}}, {$sort: {a: -1}}, {$limit: 3} | 12
+            """)
+    void examinesLittleMoreThanItReturns(String indexes, String stages, int limit) {
+        database.getCollection("c").dropIndexes();
+        Stream.of(indexes.split(";", -1)).forEach(spec -> index("c", spec));
+        check("c", stages, limit);
+    }
+
+    @Test
+    void distinctSkipsWithinALaterField() {
+        index("c", "{g: 1, st: 1, e: 1}");
+        assertThat(run("{distinct: 'c', key: 'st', query: {g: 1}}").getList("values", String.class))
+                .containsExactly("done", "open");
+        assertThat(examined()).isLessThan(10);
+    }
+
+    @Test
+    void aCachedPlanYieldsToOneThatSuitsTheValues() {
+        // The rare value -1 matches two documents early in the wrong index, and two at its end.
+        insert("skewed", 4_000, i -> {
+            int rare = i < 4 || i >= 3_996 ? -1 : i;
+            return i % 2 == 0 ? "a: 0, b: " + rare : "b: 0, a: " + rare;
+        });
+        List.of("{a: 1}", "{b: 1}").forEach(spec -> index("skewed", spec));
+        for (String rest : List.of("", "", ", {$limit: 3}", ", {$count: 'n'}")) {
+            check("skewed", "{$match: {a: 0, b: -1}}" + rest, 100);
+            check("skewed", "{$match: {a: -1, b: 0}}" + rest, 100);
+        }
+    }
+
+    @Test
+    void conditionsCanMatchDifferentElements() {
+        index("arrays", "{'a.b': 1, 'a.c': 1}");
+        run("{insert: 'arrays', documents: [{a: [{b: 1, c: 1}, {b: 2, c: 2}]}]}");
+        assertThat(aggregate("arrays", "{$match: {'a.b': 1, 'a.c': 2}}", "")).hasSize(1);
+        run("{insert: 'arrays', documents: [{a: [{b: [0, 9]}]}]}");
+        assertThat(aggregate("arrays", "{$match: {a: {$elemMatch: {b: {$gt: 4, $lt: 6}}}}}", ""))
+                .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            {$match: {t: {$gte: {$date: 60000}, $lt: {$date: 70000}}}} | 4400
+            {$match: {'m.host': 3}}, {$sort: {t: -1}}, {$limit: 5} | 300
+            {$match: {'m.host': 3}}, {$sort: {t: 1}}, {$skip: 2}, {$limit: 5} | 4400
+            {$match: {'m.host': 3.5}} | 300
+            {$match: {w: null}} | 4400
+            {$match: {v: {$gt: 50000, $lt: 50001}}} | 4400
+            {$sort: {v: -1}}, {$limit: 2} | 4400
+            """)
+    void timeSeriesSkipBlocks(String stages, int limit) {
+        for (int pass = 0; pass < 2; pass++) {
+            List<Document> expected = aggregate("plain", stages, "");
+            assertThat(aggregate("series", stages, ", hint: {$natural: 1}")).isEqualTo(expected);
+        }
+        assertThat(examined()).isLessThanOrEqualTo(limit);
+    }
+
+    @Test
+    void aWriteInvalidatesItsBlocksSummary() {
+        assertThat(aggregate("series", "{$match: {late: true}}", "")).isEmpty();
+        run("{update: 'series', updates: [{q: {_id: 3000}, u: {$set: {late: true}}, multi: true}]}");
+        assertThat(aggregate("series", "{$match: {late: true}}", "")).hasSize(1);
+    }
+
+    @Test
+    void aRandomSubpipelineRunsForEachDocument() {
+        run("{create: 'drawn', viewOn: 'c', pipeline: [{$sample: {size: 1}}]}");
+        for (String from : List.of("'c', pipeline: [{$sample: {size: 1}}]", "'drawn', pipeline: []")) {
+            for (String unwind : List.of("", "{$unwind: '$j'}, ")) {
+                assertThat(aggregate(
+                                "c",
+                                "{$limit: 20}, {$lookup: {as: 'j', from: " + from + "}}, " + unwind
+                                        + "{$group: {_id: '$j._id'}}",
+                                ""))
+                        .hasSizeGreaterThan(5);
+            }
+        }
+    }
+
+    @Test
+    void plainConditionsGuardAnExpression() {
+        run("{insert: 'mixed', documents: [{k: 'n', s: '5'}, {k: 't', s: 'x'}]}");
+        assertThat(aggregate("mixed", "{$match: {$expr: {$gt: [{$toInt: '$s'}, 1]}, k: 'n'}}", ""))
+                .hasSize(1);
+    }
+}
