@@ -34,6 +34,7 @@
     <module>tools/backup</module>
     <module>tools/junit</module>
     <module>packaging</module>
+    <module>tests/workload</module>
     <module>tests/acceptance</module>
   </modules>
 

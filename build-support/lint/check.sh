@@ -12,7 +12,7 @@ classpath=$(printf '%s:' {layers/*,server,tools/*,tests/acceptance}/target/{clas
 jvm=$(sed 's/^/-J/' .mvn/jvm.config)
 
 check() {
-  for sources in {layers/*,server,tools/*,tests/acceptance}/src/"$1"; do
+  for sources in {layers/*,server,tools/*,tests/{acceptance,workload}}/src/"$1"; do
     if [ -d "$sources" ]; then find "$sources" -name '*.java' ! -name package-info.java; fi
   done | awk -F/ 'NR == FNR { legacy[$0 ".java"]; next } !((($2 == "src" ? $1 : $2) "/" $NF) in legacy)' build-support/lint/legacy-classes.txt - > "$out/$1.txt"
   # shellcheck disable=SC2086

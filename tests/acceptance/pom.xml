@@ -17,6 +17,7 @@
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-backup</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.mongodb</groupId><artifactId>mongodb-driver-sync</artifactId><version>${driver.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-junit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-workload</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <!-- Builds what ArchiveTest packages. -->
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-distribution</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>com.github.siom79.japicmp</groupId><artifactId>japicmp</artifactId><version>0.27.0</version><scope>test</scope>

@@ -13,6 +13,7 @@
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-server</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-lab</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-workload</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml.version}</version></dependency>

@@ -28,7 +28,9 @@ public final class Main {
             Usage: ostraka bench load [OPTION ...]      load over the official Java driver; --help lists the options
                    ostraka bench compare DIR [SHAPE [ORDERS [PATTERN]]]  48 workloads beside the MongoDB in DIR; SHAPE is member, replicas or shards
                    ostraka bench concurrent DIR [SHAPE [ORDERS [WARM_UP]]]  single operations from 16 threads beside MongoDB
-                   ostraka bench contention DIR [SHAPE]  point reads during 50 CPU-bound queries, beside MongoDB
+                   ostraka bench generated DIR [SHAPE [DOCUMENTS [SEED...]]]  random schemas and queries, beside MongoDB
+            ostraka bench standard DIR [SHAPE [RECORDS [SECONDS]]]  YCSB A to F and a TPC-C style mix, beside MongoDB
+            ostraka bench contention DIR [SHAPE]  point reads during 50 CPU-bound queries, beside MongoDB
                    ostraka bench rebalance DIR [shards ORDERS]  migration and resharding beside MongoDB
                    ostraka bench rocks [SECONDS]        RocksDB alone: the limit of the storage
                    ostraka bench replication [SECONDS]  inserts in one process: one member, one on Raft, three
@@ -69,7 +71,8 @@ public final class Main {
             case "routing-memory" -> RoutingMemory.run();
             case "transactions" -> TransactionBench.run(Arrays.asList(rest));
             case "security" -> SecurityBench.run(Arrays.stream(rest).findFirst().map(Path::of));
-            case "compare", "concurrent", "contention", "rebalance" -> CompareCommand.run(what, Arrays.asList(rest));
+            case "compare", "concurrent", "contention", "rebalance", "generated", "standard" ->
+                CompareCommand.run(what, Arrays.asList(rest));
             case "backup" -> BackupBench.run(Arrays.asList(rest));
             case "network" -> NetworkBench.run(Arrays.asList(rest));
             case "shards" -> ShardCountBench.run(Arrays.asList(rest));

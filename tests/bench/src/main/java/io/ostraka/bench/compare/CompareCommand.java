@@ -1,16 +1,18 @@
 package io.ostraka.bench.compare;
 
 import io.ostraka.bench.processes.ProcessCluster;
+import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Runs the benchmarks {@code compare}, {@code concurrent}, {@code contention} and {@code rebalance}. */
+/** Runs the benchmarks that start Ostraka beside MongoDB. */
 @NullMarked
 public final class CompareCommand {
     private CompareCommand() {}
@@ -39,6 +41,22 @@ public final class CompareCommand {
                 switch (benchmark) {
                     case "concurrent" ->
                         ConcurrentComparison.run(ours, theirs, size, Integer.parseInt(argument(arguments, 3, "60")));
+                    case "standard" ->
+                        new StandardComparison()
+                                .run(ours, theirs, size, Integer.parseInt(argument(arguments, 3, "60")));
+                    case "generated" ->
+                        new GeneratedComparison(ours, theirs)
+                                .run(
+                                        size,
+                                        arguments.size() > 3
+                                                ? arguments.stream()
+                                                        .skip(3)
+                                                        .map(Long::valueOf)
+                                                        .toList()
+                                                : new SplittableRandom(Clock.SYSTEM.wallMillis())
+                                                        .longs(3, 0, 1_000_000)
+                                                        .boxed()
+                                                        .toList());
                     case "contention" -> ContentionComparison.run(ours, theirs, size);
                     case "rebalance" -> new Comparison(ours, theirs).moveData(size);
                     default ->

@@ -113,7 +113,7 @@ final class Rounds {
     }
 
     /** Returns the median of the later half of the rounds. */
-    private static long typical(List<Long> times) {
+    static long typical(List<Long> times) {
         List<Long> later = times.stream().skip(times.size() / 2).sorted().toList();
         return later.get(later.size() / 2);
     }

@@ -1,0 +1,134 @@
+package io.ostraka.bench.compare;
+
+import com.mongodb.ClientSessionOptions;
+import com.mongodb.MongoCommandException;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoDatabase;
+import io.ostraka.workload.QueryGenerator;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.RawBsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** Times queries on schemas, indexes and data that are drawn from a seed, and a few shapes that are hard to plan. */
+@NullMarked
+final class GeneratedComparison {
+    private static final int COLLECTIONS = 6;
+    private static final int QUERIES = 10;
+    private static final int WARM_UP_COLLECTIONS = 20;
+    private static final int WARM_UP_QUERIES = 500;
+    private static final int MIN_ROUNDS = 4;
+    private static final long QUERY_NANOS = 300_000_000;
+
+    private final Deployment ours;
+    private final Deployment theirs;
+
+    GeneratedComparison(Deployment ours, Deployment theirs) {
+        this.ours = ours;
+        this.theirs = theirs;
+    }
+
+    /** Runs one pass for each seed, after a warm-up on other seeds. */
+    void run(int size, List<Long> seeds) {
+        for (int i = 1; i <= WARM_UP_COLLECTIONS; i++) {
+            QueryGenerator generator = load(-i, 1_500, List.of(ours));
+            Stream.generate(generator::query).limit(WARM_UP_QUERIES).forEach(query -> send(ours, parse(query)));
+        }
+        ours.processes().awaitIdle();
+        for (long seed : seeds) {
+            List<Double> ratios = new ArrayList<>();
+            for (int i = 0; i < COLLECTIONS; i++) {
+                QueryGenerator generator = load(seed * COLLECTIONS + i, size, List.of(ours, theirs));
+                Stream.generate(generator::query)
+                        .filter(query -> send(theirs, parse(query)) >= 0)
+                        .limit(QUERIES)
+                        .forEach(query -> ratios.add(compare(query, List.of(query))));
+            }
+            System.out.printf(
+                    Locale.ROOT,
+                    "Seed %d: geometric mean %.2f; %d of %d queries below 0.5%n",
+                    seed,
+                    Math.exp(ratios.stream().mapToDouble(Math::log).average().orElseThrow()),
+                    ratios.stream().filter(ratio -> ratio < 0.5).count(),
+                    ratios.size());
+        }
+        List.of(ours, theirs).forEach(on -> HardQueries.load(on, size));
+        ours.processes().awaitIdle();
+        HardQueries.all(size).forEach(this::compare);
+    }
+
+    private static QueryGenerator load(long seed, int size, List<Deployment> sides) {
+        QueryGenerator generator = new QueryGenerator(seed, size);
+        List<RawBsonDocument> setup =
+                generator.setup().stream().map(GeneratedComparison::parse).toList();
+        for (Deployment on : sides) {
+            on.collection("generated").drop();
+            on.shardOrders("generated", "_id");
+            setup.forEach(command -> send(on, command));
+            Comparison.checkEqual("load", on.collection("generated").estimatedDocumentCount(), (long) size);
+        }
+        return generator;
+    }
+
+    private static RawBsonDocument parse(String command) {
+        return RawBsonDocument.parse(command.replace("@coll", "generated"));
+    }
+
+    /** Returns the number of documents found or counted, or the negated error code. */
+    private static long send(Deployment on, RawBsonDocument command) {
+        MongoDatabase database = on.client().getDatabase("bench");
+        try (ClientSession session = on.client()
+                .startSession(
+                        ClientSessionOptions.builder().causallyConsistent(false).build())) {
+            RawBsonDocument reply = database.runCommand(session, command, RawBsonDocument.class);
+            if (!(reply.get("cursor") instanceof BsonDocument first)) {
+                return reply.getNumber("n", new BsonInt32(0)).longValue();
+            }
+            long documents = first.getArray("firstBatch").size();
+            for (BsonDocument cursor = first;
+                    cursor.getNumber("id").longValue() != 0;
+                    documents += cursor.getArray("nextBatch").size()) {
+                cursor = database.runCommand(
+                                session,
+                                new BsonDocument("getMore", cursor.get("id"))
+                                        .append("collection", command.get(command.getFirstKey())),
+                                RawBsonDocument.class)
+                        .getDocument("cursor");
+            }
+            return documents;
+        } catch (MongoCommandException e) {
+            return -e.getErrorCode();
+        }
+    }
+
+    private double compare(String name, List<String> queries) {
+        List<RawBsonDocument> commands =
+                queries.stream().map(GeneratedComparison::parse).toList();
+        List<Long> our = new ArrayList<>();
+        List<Long> their = new ArrayList<>();
+        for (long start = System.nanoTime();
+                our.size() < MIN_ROUNDS || System.nanoTime() - start < QUERY_NANOS + our.getFirst(); ) {
+            Comparison.checkEqual(name, time(ours, commands, our), time(theirs, commands, their));
+        }
+        double ratio = (double) Rounds.typical(their) / Rounds.typical(our);
+        System.out.printf(
+                Locale.ROOT,
+                "%6.2f %8.2f ms against %8.2f ms  %s%n",
+                ratio,
+                Rounds.typical(our) / 1e6,
+                Rounds.typical(their) / 1e6,
+                name);
+        return ratio;
+    }
+
+    private static List<Long> time(Deployment on, List<RawBsonDocument> commands, List<Long> times) {
+        long start = System.nanoTime();
+        List<Long> answers = commands.stream().map(command -> send(on, command)).toList();
+        times.add(System.nanoTime() - start);
+        return answers;
+    }
+}
