@@ -45,7 +45,7 @@ record ProfileEntry(
             }
         }
         reply.ifPresent(answer -> counts(entry, name, answer));
-        entry.put("numYield", 0L).openDocument("locks").close();
+
         reply.ifPresent(answer -> entry.put("responseLength", answer.size()));
         entry.put("protocol", "op_msg");
         error.ifPresent(failed -> entry.put("ok", 0.0)

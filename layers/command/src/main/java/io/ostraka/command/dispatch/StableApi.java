@@ -74,7 +74,7 @@ public final class StableApi {
     static void check(String command, RawDocument body) {
         if (!hasCommand(command)) {
             throw API_STRICT_ERROR.because(
-                    "The command '%s' is not in version 1 of the Stable API. Disable apiStrict to run it.", command);
+                    "The command %s is not in API Version 1. Disable apiStrict to run it.", command);
         }
         Set<String> outside = FIELDS_OUTSIDE.getOrDefault(command, Set.of());
         RawCursor field = body.cursor();

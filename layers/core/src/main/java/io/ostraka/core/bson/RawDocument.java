@@ -1,6 +1,7 @@
 package io.ostraka.core.bson;
 
 import io.ostraka.core.error.ErrorCode;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.bson.BsonBinaryWriter;
 import org.bson.BsonDocument;
@@ -25,7 +26,15 @@ public final class RawDocument {
     private final byte[] bytes;
     private final int offset;
 
+    /** Null if there is none. */
+    private final RawDocument metadata;
+
     private RawDocument(byte[] bytes, int offset) {
+        this(bytes, offset, null);
+    }
+
+    private RawDocument(byte[] bytes, int offset, RawDocument metadata) {
+        this.metadata = metadata;
         this.bytes = bytes;
         this.offset = offset;
     }
@@ -76,7 +85,41 @@ public final class RawDocument {
 
     /** A view that keeps no bytes alive but its own. */
     public RawDocument compact() {
-        return offset == 0 && bytes.length == size() ? this : new RawDocument(toByteArray(), 0);
+        return offset == 0 && bytes.length == size() ? this : new RawDocument(toByteArray(), 0, metadata);
+    }
+
+    /** Returns the values that a query has attached, such as a text score. They are no part of the bytes or of equality. */
+    public RawDocument metadata() {
+        return metadata == null ? EMPTY : metadata;
+    }
+
+    public RawDocument withMetadata(RawDocument attached) {
+        return metadata == null && attached.isEmpty() ? this : new RawDocument(bytes, offset, attached);
+    }
+
+    public int sizeWithMetadata() {
+        return size() + (metadata == null ? 0 : metadata.size());
+    }
+
+    /** Returns the document's bytes followed by those of its metadata, for a temporary file. */
+    public byte[] pack() {
+        if (metadata == null) {
+            return toByteArray();
+        }
+        return ByteBuffer.allocate(sizeWithMetadata())
+                .put(bytes, offset, size())
+                .put(metadata.toByteArray())
+                .array();
+    }
+
+    /** Reads the result of {@link #pack}, which fills an array from an offset to its end. */
+    public static RawDocument unpack(byte[] bytes, int offset) {
+        int end = offset + Bytes.getInt(bytes, offset);
+        return new RawDocument(
+                        bytes,
+                        offset,
+                        end == bytes.length ? null : at(bytes, end).compact())
+                .compact();
     }
 
     public boolean isEmpty() {

@@ -25,6 +25,7 @@ import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.plan.PlanSummary;
 import io.ostraka.query.plan.PlannedIndex;
 import io.ostraka.query.plan.Planner;
+import io.ostraka.query.plan.PlanningLimit;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.Work;
@@ -81,6 +82,15 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     /** Chooses by a trial with this query's values, whatever plan is cached. */
     public PlanChoice chooseByTrial(View view, ReadableCollection collection) {
         return choose(view, collection, false);
+    }
+
+    public Set<PlanningLimit> limitsReached(View view, ReadableCollection collection) {
+        FindQuery query = queryOn(collection);
+        List<PlannedIndex> indexes = CollectionSource.indexes(collection);
+        Optional<List<PlannedIndex>> allowed =
+                set(collection, indexes).or(() -> view.plans().allowed(collection.ident(), query, indexes));
+        return Planner.limitsReached(
+                allowed.isPresent() ? query.unhinted() : query, allowed.orElse(indexes), context.limits());
     }
 
     private PlanChoice choose(View view, ReadableCollection collection, boolean useCache) {

@@ -80,7 +80,7 @@ public final class Collation {
         String locale = text(document, "locale", "");
         if (locale.equals("simple")) {
             if (document.size() > 1) {
-                throw BAD_VALUE.because("The locale 'simple' takes no other fields: %s", document.toJson());
+                apply(document, collator("en", document)); // Checks the options, which have no effect here.
             }
             return SIMPLE;
         }

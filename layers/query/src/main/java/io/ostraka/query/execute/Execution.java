@@ -101,7 +101,7 @@ public final class Execution implements AutoCloseable {
     /** The keys of the entries by which the rows were found, if they tell; of those found without an index empty documents. */
     public DocumentStream keys() {
         return stream(row -> {
-            RawCursor key = row.document().find(Metadata.INDEX_KEY.field());
+            RawCursor key = row.document().metadata().find(Metadata.INDEX_KEY.field());
             return key == null ? RawDocument.EMPTY : key.document();
         });
     }

@@ -116,6 +116,7 @@ final class Nearing extends Operator {
             return;
         }
         GeoTests.nearest(document.get(), node.path(), near)
+                .filter(found -> near.counts(found.distance()))
                 .ifPresent(found -> waiting.add(new Waiting(found.distance(), id)));
         if (waiting.size() * WAITING_BYTES > context.limits().sortBytesMax()) {
             throw QUERY_EXCEEDED_MEMORY_LIMIT_NO_DISK_USE_ALLOWED.because(

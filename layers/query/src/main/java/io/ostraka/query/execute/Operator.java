@@ -223,14 +223,14 @@ abstract class Operator implements Source.Walk<Row> {
 
     static final class Projecting extends Operator {
         private final Projector projector;
-        private final boolean untold;
+        private final boolean forRouter;
         private final Optional<SortPattern> sortKeys;
         private final Collation collation;
 
         Projecting(PlanNode.Project project, Source.Walk<Row> input, RunContext context) {
             super(List.of(input));
             this.projector = Projector.of(project.projection(), project.filter(), context);
-            this.untold = project.untold();
+            this.forRouter = project.projection().onlyRequestsMetadata();
             this.sortKeys = project.sortKeys();
             this.collation = context.collation();
         }
@@ -244,8 +244,7 @@ abstract class Operator implements Source.Walk<Row> {
             RawDocument found = sortKeys.map(
                             by -> Metadata.SORT_KEY.withArray(row.document(), by.valuesOf(row.document(), collation)))
                     .orElse(row.document());
-            RawDocument projected = projector.apply(found);
-            return new Row(row.id(), untold ? Metadata.without(projected) : projected);
+            return new Row(row.id(), forRouter ? Metadata.encode(found) : projector.apply(found));
         }
     }
 }

@@ -8,7 +8,6 @@ import io.ostraka.query.run.RunContext;
 import io.ostraka.query.sort.BoundedSort;
 import io.ostraka.query.sort.SpillForm;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 
@@ -31,7 +30,7 @@ final class Sorting extends Operator {
             all = new BoundedSort<>(sort.limit(), RowForm.INSTANCE, context);
             for (Row row = input().next(); row != null; row = input().next()) {
                 KeyString key = sort.by().keyOf(row.document(), context.collation());
-                all.add(key, row, row.document().size());
+                all.add(key, row, row.document().sizeWithMetadata());
             }
             sorted = all.inOrder();
         }
@@ -53,7 +52,7 @@ final class Sorting extends Operator {
         @Override
         public byte[] encode(Row row) {
             byte[] id = row.id().toByteArray();
-            byte[] document = row.document().toByteArray();
+            byte[] document = row.document().pack();
             return ByteBuffer.allocate(Integer.BYTES + id.length + document.length)
                     .putInt(id.length)
                     .put(id)
@@ -64,9 +63,7 @@ final class Sorting extends Operator {
         @Override
         public Row decode(byte[] bytes) {
             int document = Integer.BYTES + ByteBuffer.wrap(bytes).getInt();
-            return new Row(
-                    RecordId.of(bytes, Integer.BYTES, document),
-                    RawDocument.of(Arrays.copyOfRange(bytes, document, bytes.length)));
+            return new Row(RecordId.of(bytes, Integer.BYTES, document), RawDocument.unpack(bytes, document));
         }
     }
 }

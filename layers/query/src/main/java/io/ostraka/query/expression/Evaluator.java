@@ -71,7 +71,7 @@ public final class Evaluator {
         return switch (expression) {
             case Expression.Literal(var value) -> value;
             case Expression.Meta(var metadata) -> {
-                BsonValue told = scope.top().get(metadata.field());
+                BsonValue told = scope.top().metadata().get(metadata.field());
                 yield told == null ? Values.MISSING : told;
             }
             case Expression.Field(var path) -> decode(scope.root(), path);

@@ -38,7 +38,9 @@ public final class StoredGeometry {
     public static List<Geometry.Flat> pairs(BsonValue value) throws NoGeometry {
         List<Geometry.Flat> found = new ArrayList<>();
         for (BsonValue each : each(value)) {
-            found.add(GeometryParser.pair(each));
+            if (!isEmpty(each)) {
+                found.add(GeometryParser.pair(each));
+            }
         }
         return found;
     }
@@ -46,5 +48,12 @@ public final class StoredGeometry {
     private static List<BsonValue> each(BsonValue value) {
         boolean several = value instanceof BsonArray array && !array.isEmpty() && !Values.isNumber(array.get(0));
         return several ? value.asArray().getValues() : List.of(value);
+    }
+
+    /** Whether a value is an empty array or document, which indexes treat as no location. */
+    public static boolean isEmpty(BsonValue value) {
+        return value instanceof BsonArray array
+                ? array.isEmpty()
+                : value.isDocument() && value.asDocument().isEmpty();
     }
 }

@@ -55,7 +55,7 @@ public final class BucketAutoExecutor implements BlockingStage {
                 checkRoundable(by);
             }
             KeyString key = context.collation().key(by);
-            sort.add(key, new Item(by, count[0], document), document.size() + key.bytes().length);
+            sort.add(key, new Item(by, count[0], document), document.sizeWithMetadata() + key.bytes().length);
             count[0]++;
         });
         return new Buckets(sort.inOrder(), Math.max(1, Math.round((double) count[0] / stage.count())));
@@ -153,7 +153,7 @@ public final class BucketAutoExecutor implements BlockingStage {
             last = item.by;
             count++;
             if (needsInputOrder) {
-                inputOrder.add(KeyString.of(new BsonInt64(item.position)), item, item.document.size());
+                inputOrder.add(KeyString.of(new BsonInt64(item.position)), item, item.document.sizeWithMetadata());
             } else {
                 accumulate(item);
             }
@@ -227,7 +227,7 @@ public final class BucketAutoExecutor implements BlockingStage {
                     .put("position", item.position)
                     .build()
                     .toByteArray();
-            byte[] document = item.document.toByteArray();
+            byte[] document = item.document.pack();
             return ByteBuffer.allocate(by.length + document.length)
                     .put(by)
                     .put(document)
@@ -237,10 +237,7 @@ public final class BucketAutoExecutor implements BlockingStage {
         @Override
         public Item decode(byte[] bytes) {
             RawDocument by = RawDocument.of(bytes);
-            return new Item(
-                    by.get(""),
-                    by.find("position").int64(),
-                    RawDocument.at(bytes, by.size()).compact());
+            return new Item(by.get(""), by.find("position").int64(), RawDocument.unpack(bytes, by.size()));
         }
     }
 }

@@ -9,7 +9,6 @@ import io.ostraka.query.accumulator.Accumulator;
 import io.ostraka.query.accumulator.DocumentPush;
 import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.Scope;
-import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
@@ -101,7 +100,7 @@ final class GroupState {
 
     private void add(int field, RawDocument document, Scope scope) {
         if (accumulators[field] instanceof DocumentPush push) {
-            push.add(Metadata.without(document));
+            push.add(document);
         } else {
             AccumulatedFields.add(fields.get(field), accumulators[field], document, scope);
         }

@@ -28,7 +28,7 @@ final class GeoKeys {
         public Parts of(RawDocument document) {
             Set<Long> cells = new LinkedHashSet<>();
             for (BsonValue value : GeoTests.values(document, path)) {
-                if (isEmpty(value)) {
+                if (StoredGeometry.isEmpty(value)) {
                     continue;
                 }
                 try {
@@ -54,7 +54,7 @@ final class GeoKeys {
         public Parts of(RawDocument document) {
             Set<Long> found = new LinkedHashSet<>();
             for (BsonValue value : GeoTests.values(document, path)) {
-                if (isEmpty(value)) {
+                if (StoredGeometry.isEmpty(value)) {
                     continue;
                 }
                 try {
@@ -73,10 +73,6 @@ final class GeoKeys {
             }
             return parts(found);
         }
-    }
-
-    private static boolean isEmpty(BsonValue value) {
-        return value.isArray() && value.asArray().isEmpty();
     }
 
     private static DerivedKeys.Parts parts(Set<Long> cells) {

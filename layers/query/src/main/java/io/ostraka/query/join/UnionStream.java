@@ -2,6 +2,7 @@ package io.ostraka.query.join;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
 import org.jspecify.annotations.NullMarked;
@@ -29,7 +30,8 @@ public final class UnionStream implements DocumentStream {
                 return own;
             }
         }
-        return other().next();
+        RawDocument next = other().next();
+        return next == null ? null : Metadata.without(next);
     }
 
     /** Lets both sides count documents without fetching them. */

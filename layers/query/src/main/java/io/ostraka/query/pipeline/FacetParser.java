@@ -54,9 +54,7 @@ final class FacetParser {
             if (name.contains(".")) {
                 throw FIELD_PATH_DOT.because("FieldPath field names may not contain '.'.");
             }
-            pipelines.put(
-                    name,
-                    Pipeline.parse(stages(name, facet.getValue()), variables).withUntold());
+            pipelines.put(name, Pipeline.parse(stages(name, facet.getValue()), variables));
         }
         return new Stage.Facet(pipelines, argument.asDocument());
     }

@@ -183,7 +183,7 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
         }
         String name = document.getFirstKey();
         if (name.equals(Stage.Tell.NAME)) {
-            return List.of(new Stage.Tell(Metadata.named(document)));
+            return List.of(new Stage.Tell(Metadata.named(document), false));
         }
         if (name.equals(Stage.SortKeys.NAME)) {
             return List.of(); // whoever reads this puts it there anew
@@ -285,21 +285,6 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
         return all;
     }
 
-    /** The same, whose documents tell nothing beside what is in them, unless another process needs to know. */
-    Pipeline untold() {
-        return metadata().isEmpty() ? this : withUntold();
-    }
-
-    /** The same, for documents that may tell what only others have asked for. */
-    Pipeline withUntold() {
-        if (stages.stream().anyMatch(stage -> stage instanceof Stage.Tell)) {
-            return this;
-        }
-        List<Stage> more = new ArrayList<>(stages);
-        more.add(new Stage.Untold());
-        return new Pipeline(more);
-    }
-
     /** The same on a collection with these indexes: a {@code $geoNear} that names no field means that of one of them. */
     public Pushdown pushdown(List<IndexDefinition> indexes) {
         if (stages.isEmpty() || !(stages.getFirst() instanceof Stage.GeoNear near)) {
@@ -316,7 +301,7 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
                         new Filter.Field(path, new ValueTest.IsNear(near.near(), near.source())), near.query())))
                 .orElse(near.query());
         long limit = stages.size() > 1 && stages.get(1) instanceof Stage.Limit(var count) ? count : 0;
-        return new Pushdown(filter, SortPattern.NATURAL, limit, untold(), metadataOfSource());
+        return new Pushdown(filter, SortPattern.NATURAL, limit, this, metadataOfSource());
     }
 
     /** Takes the leading matches, a sort behind them and a limit behind that out of the pipeline. */
@@ -343,7 +328,7 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
         }
         Filter filter = filters.size() == 1 ? filters.getFirst() : new Filter.And(filters);
         Pipeline rest = new Pipeline(stages.subList(at, stages.size()));
-        return new Pushdown(filter, sort, limit, metadata().isEmpty() ? rest : rest.withUntold(), metadataOfSource());
+        return new Pushdown(filter, sort, limit, rest, metadataOfSource());
     }
 
     /**
@@ -371,14 +356,15 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
     /** Cuts the pipeline at the first stage that must see the documents of all shards together. */
     public Split split() {
         Split split = cut();
-        if (metadata().isEmpty()) {
+        Set<Metadata> sent = metadataOfSource();
+        if (sent.isEmpty()) {
             return split;
         }
         List<Stage> head = new ArrayList<>(split.shards.stages);
-        if (!metadataOfSource().isEmpty()) {
-            head.add(new Stage.Tell(metadataOfSource()));
-        }
-        return new Split(new Pipeline(head), split.router.withUntold(), split.mergeOrder);
+        head.add(new Stage.Tell(sent, false));
+        List<Stage> tail = new ArrayList<>(split.router.stages);
+        tail.add(split.mergeOrder.isPresent() ? 1 : 0, new Stage.Tell(sent, true));
+        return new Split(new Pipeline(head), new Pipeline(tail), split.mergeOrder);
     }
 
     private Split cut() {

@@ -77,7 +77,7 @@ final class StageStreams {
                                     document -> sort.add(
                                             by.keyOf(document, context.collation()),
                                             document.compact(),
-                                            document.size()));
+                                            document.sizeWithMetadata()));
                             return sort.inOrder();
                         },
                         sort);
@@ -115,7 +115,8 @@ final class StageStreams {
             case Stage.UnionWith union -> new UnionStream(union, input, context);
             case Stage.Out _, Stage.Merge _ ->
                 throw new IllegalStateException("what writes is run by whoever opens the rest");
-            case Stage.Tell _ -> input;
+            case Stage.Tell(var metadata, var received) ->
+                mapping(input, received ? document -> Metadata.decode(document, metadata) : Metadata::encode);
             case Stage.SortKeys(var by) ->
                 mapping(
                         input,
@@ -162,7 +163,7 @@ final class StageStreams {
                     context.interruption().check();
                     RawDocument left = new Redacting(redact, context, document).result();
                     if (left != null) {
-                        return left;
+                        return left.withMetadata(document.metadata());
                     }
                 }
                 return null;
@@ -246,12 +247,12 @@ final class StageStreams {
 
         @Override
         public byte[] encode(RawDocument document) {
-            return document.toByteArray();
+            return document.pack();
         }
 
         @Override
         public RawDocument decode(byte[] bytes) {
-            return RawDocument.of(bytes);
+            return RawDocument.unpack(bytes, 0);
         }
     }
 
@@ -266,7 +267,7 @@ final class StageStreams {
         try (OperatorMemory memory = new OperatorMemory("$replaceRoot", context)) {
             ValueSize size = new ValueSize("$replaceRoot").add(value);
             memory.hold(size.heapBytes() + OperatorMemory.ENCODING_COPIES * size.bytes());
-            return RawDocument.of(value.asDocument());
+            return RawDocument.of(value.asDocument()).withMetadata(document.metadata());
         }
     }
 
@@ -301,15 +302,16 @@ final class StageStreams {
                 kept = new RawBuilder(document.size() + 64)
                         .put(LOT, lot)
                         .put(DRAWN, document)
-                        .build();
+                        .build()
+                        .withMetadata(document.metadata());
             }
-            lots.add(KeyString.of(lot), kept.compact(), kept.size());
+            lots.add(KeyString.of(lot), kept.compact(), kept.sizeWithMetadata());
         });
         return lots.inOrder();
     }
 
     private static RawDocument unwrap(RawDocument winner, boolean tells) {
-        RawDocument document = winner.find(DRAWN).document().compact();
+        RawDocument document = winner.find(DRAWN).document().compact().withMetadata(winner.metadata());
         return tells ? Metadata.RAND_VAL.with(document, Values.toDouble(winner.get(LOT))) : document;
     }
 

@@ -88,7 +88,7 @@ final class UnwindStream implements DocumentStream {
                 builder.value(path.last(), element);
             }
         }
-        return builder.build();
+        return builder.build().withMetadata(level.metadata());
     }
 
     private RawDocument numbered(RawDocument result, BsonValue index) {

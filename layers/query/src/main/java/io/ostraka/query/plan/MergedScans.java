@@ -9,6 +9,7 @@ import io.ostraka.query.sort.SortPattern;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One walk of an index for each combination of the values its first fields may have, merged. Each walk is in order where
@@ -26,7 +27,8 @@ final class MergedScans {
             ResidualFilter rest,
             SortPattern sort,
             IndexCandidates candidates,
-            QueryLimits limits) {
+            QueryLimits limits,
+            Set<PlanningLimit> reached) {
         if (!candidates.hasOrderOf(candidate.index())) {
             return Optional.empty();
         }
@@ -34,8 +36,11 @@ final class MergedScans {
         for (int i = 0; i < candidate.bounds().bounded(); i++) {
             Intervals values = candidate.bounds().fields().get(i);
             if (candidates.direction(each.getFirst(), candidate.multikey()) != Candidate.Direction.UNSORTED
-                    || !values.isPoints()
-                    || (long) each.size() * values.list().size() > SCANS_MAX) {
+                    || !values.isPoints()) {
+                break;
+            }
+            if ((long) each.size() * values.list().size() > SCANS_MAX) {
+                reached.add(PlanningLimit.MERGED_SCANS);
                 break;
             }
             each = split(each, i, values, limits);

@@ -1,8 +1,6 @@
 package io.ostraka.query.plan;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
-import io.ostraka.query.projection.Projection;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.sort.SortPattern;
 import java.util.Optional;
@@ -46,12 +44,8 @@ final class PlanEnd {
         if (query.countOnly()) {
             return new PlanNode.Count(plan);
         }
-        boolean untold = !query.metadata().isEmpty()
-                && query.told().isEmpty()
-                && !query.projection().map(Projection::tells).orElse(false);
-        if ((query.projection().isPresent() || untold) && !(node instanceof PlanNode.Eof)) {
-            Projection projection = query.projection().orElseGet(() -> Projection.parseFind(RawDocument.EMPTY));
-            plan = new PlanNode.Project(plan, projection, isCovered(plan), query.filter(), untold, sortKeys());
+        if (query.projection().isPresent() && !(node instanceof PlanNode.Eof)) {
+            plan = new PlanNode.Project(plan, query.projection().get(), isCovered(plan), query.filter(), sortKeys());
         }
         return plan;
     }

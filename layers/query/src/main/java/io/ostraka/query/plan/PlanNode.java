@@ -100,16 +100,10 @@ public sealed interface PlanNode {
 
     /**
      * @param filter the query's, for a positional projection
-     * @param untold whether what documents told until here is for nobody else
      * @param sortKeys what they were sorted by, where they are to tell
      */
     record Project(
-            PlanNode input,
-            Projection projection,
-            boolean covered,
-            Filter filter,
-            boolean untold,
-            Optional<SortPattern> sortKeys)
+            PlanNode input, Projection projection, boolean covered, Filter filter, Optional<SortPattern> sortKeys)
             implements PlanNode {}
 
     /** Rows of which only the number matters; what is in them may be left out. */

@@ -115,13 +115,8 @@ public final class PlanPrinter {
             }
             case PlanNode.Skip(var unused, var count) -> document.put("skipAmount", new BsonInt64(count));
             case PlanNode.Limit(var unused, var count) -> document.put("limitAmount", new BsonInt64(count));
-            case PlanNode.Project(
-                    var unused,
-                    Projection projection,
-                    var unused2,
-                    var unused3,
-                    var unused4,
-                    var unused5) -> document.put("transformBy", projection.source());
+            case PlanNode.Project(var unused, Projection projection, var unused2, var unused3, var unused4) ->
+                document.put("transformBy", projection.source());
             case PlanNode.Eof _,
                     PlanNode.RandomRecords _,
                     PlanNode.ShardingFilter _,
@@ -259,7 +254,7 @@ public final class PlanPrinter {
             case PlanNode.Skip(var unused, var count) -> text.append(' ').append(count);
             case PlanNode.Limit(var unused, var count) -> text.append(' ').append(count);
             case PlanNode.FirstPerKey first -> text.append(' ').append(first.fields());
-            case PlanNode.Project(var unused, var projection, var unused2, var unused3, var unused4, var unused5) ->
+            case PlanNode.Project(var unused, var projection, var unused2, var unused3, var unused4) ->
                 text.append(' ').append(projection.source().toJson());
             case PlanNode.Eof _,
                     PlanNode.BlockGroup _,

@@ -21,6 +21,7 @@ import io.ostraka.query.sort.SortPattern;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -43,6 +44,7 @@ public final class Planner {
     private final IndexCandidates candidates;
     private final UnionPlans unions;
     private final PlanEnd end;
+    private final Set<PlanningLimit> reached = EnumSet.noneOf(PlanningLimit.class);
 
     private Planner(
             FindQuery original, List<PlannedIndex> indexes, Optional<Set<FieldPath>> shardKey, QueryLimits limits) {
@@ -57,7 +59,7 @@ public final class Planner {
         this.limits = limits;
         candidates = new IndexCandidates(query, indexes, limits);
         end = new PlanEnd(original, shardKey);
-        unions = new UnionPlans(query, indexes, limits, end);
+        unions = new UnionPlans(query, indexes, limits, end, reached);
     }
 
     /**
@@ -144,6 +146,13 @@ public final class Planner {
                 && candidates.isUsable(candidate)
                 && !rest.needsDocuments()
                 && rest.onKeys().isEverything();
+    }
+
+    /** Returns the limits that planning a query reaches. */
+    public static Set<PlanningLimit> limitsReached(FindQuery query, List<PlannedIndex> indexes, QueryLimits limits) {
+        Planner planner = new Planner(WordPlans.withRules(query, indexes), indexes, Optional.empty(), limits);
+        var _ = planner.plans(() -> false);
+        return planner.reached;
     }
 
     private List<PlanNode> plans(BooleanSupplier mayReorder) {
@@ -237,6 +246,9 @@ public final class Planner {
         if (!usable.isEmpty() && usable.getFirst().score() >= Candidate.ONE_DOCUMENT) {
             return List.of(over(usable.getFirst()));
         }
+        if (usable.size() > CANDIDATES_MAX) {
+            reached.add(PlanningLimit.AND_SOLUTIONS);
+        }
         List<PlanNode> plans = new ArrayList<>();
         List<PlanNode> skipScans = new ArrayList<>();
         for (Candidate candidate : usable.subList(0, Math.min(usable.size(), CANDIDATES_MAX))) {
@@ -322,7 +334,7 @@ public final class Planner {
         }
 
         if (!sorted) {
-            Optional<PlanNode> merged = MergedScans.of(candidate, rest, query.sort(), candidates, limits);
+            Optional<PlanNode> merged = MergedScans.of(candidate, rest, query.sort(), candidates, limits, reached);
             if (merged.isPresent()) {
                 return end.finish(end.owned(merged.get()), true);
             }

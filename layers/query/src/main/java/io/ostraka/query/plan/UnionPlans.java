@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Plans an {@code $or} with one index scan per branch. Each scan also uses the conditions beside the {@code $or}. */
@@ -31,9 +32,12 @@ final class UnionPlans {
     private final List<PlannedIndex> indexes;
     private final QueryLimits limits;
     private final PlanEnd end;
+    private final Set<PlanningLimit> reached;
     private final PlanMemory memory = new PlanMemory();
 
-    UnionPlans(FindQuery query, List<PlannedIndex> indexes, QueryLimits limits, PlanEnd end) {
+    UnionPlans(
+            FindQuery query, List<PlannedIndex> indexes, QueryLimits limits, PlanEnd end, Set<PlanningLimit> reached) {
+        this.reached = reached;
         this.query = query;
         this.indexes = indexes;
         this.limits = limits;
@@ -79,7 +83,7 @@ final class UnionPlans {
     }
 
     /** Picks one scan for each branch: in every way if there are few, or else each branch's first, second and third. */
-    private static List<List<Scan>> combinations(List<List<Scan>> options) {
+    private List<List<Scan>> combinations(List<List<Scan>> options) {
         long count = options.isEmpty() ? 0 : 1;
         int most = 0;
         for (List<Scan> branch : options) {
@@ -88,6 +92,9 @@ final class UnionPlans {
             most = Math.max(most, size);
         }
         boolean all = count <= MAX_COMBINATIONS;
+        if (!all) {
+            reached.add(PlanningLimit.OR_SOLUTIONS);
+        }
         List<List<Scan>> combinations = new ArrayList<>();
         for (int number = 0; number < (all ? count : most); number++) {
             List<Scan> picked = new ArrayList<>();

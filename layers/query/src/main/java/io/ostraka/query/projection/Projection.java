@@ -126,9 +126,12 @@ public record Projection(Mode mode, Branch root, BsonDocument source) {
         return Metadata.named(source);
     }
 
-    /** Whether it shows such a field itself: then it is for another process, which needs it. */
-    public boolean tells() {
-        return root.fields.keySet().stream().anyMatch(Metadata::isField);
+    /** Whether this is a router's request for whole documents with their metadata. */
+    public boolean onlyRequestsMetadata() {
+        return !root.fields.isEmpty()
+                && root.fields.entrySet().stream()
+                        .allMatch(field -> field.getValue() instanceof Computed(Expression.Meta(var metadata))
+                                && metadata.field().equals(field.getKey()));
     }
 
     /** Whether a field is projected with the positional operator. */

@@ -17,7 +17,6 @@ import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.projection.Projection.Branch;
 import io.ostraka.query.projection.Projection.Mode;
 import io.ostraka.query.projection.Projection.Node;
-import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import java.util.HashSet;
@@ -88,7 +87,7 @@ public final class Projector {
                 }
             }
         }
-        return Metadata.isField(field);
+        return false;
     }
 
     /** @param filter the query whose matches a positional projection shows */
@@ -114,12 +113,12 @@ public final class Projector {
 
     public RawDocument apply(RawDocument document) {
         if (keptNames != null) {
-            return keep(document);
+            return keep(document).withMetadata(document.metadata());
         }
         Run run = new Run(document, new RawBuilder(document.size()));
         try (run.memory) {
-            run.fields(positional == null ? document : narrowed(document, 0, document), projection.root(), true);
-            return run.out.build();
+            run.fields(positional == null ? document : narrowed(document, 0, document), projection.root());
+            return run.out.build().withMetadata(document.metadata());
         }
     }
 
@@ -179,14 +178,14 @@ public final class Projector {
             return projection.mode() == Mode.EXCLUSION;
         }
 
-        private void fields(RawDocument document, Branch branch, boolean top) {
+        private void fields(RawDocument document, Branch branch) {
             Set<String> seen = new HashSet<>();
             String[] wanted = names.get(branch);
             RawCursor element = document.cursor();
             while (element.next()) {
                 String name = nameIn(element, branch, wanted);
                 if (name == null) {
-                    if (keepsOthers() || top && Metadata.isField(element)) {
+                    if (keepsOthers()) {
                         out.element(element);
                     }
                     continue;
@@ -242,7 +241,7 @@ public final class Projector {
                 case Branch below -> {
                     if (computes(below)) {
                         out.openDocument(name);
-                        fields(RawDocument.EMPTY, below, false);
+                        fields(RawDocument.EMPTY, below);
                         out.close();
                     }
                 }
@@ -257,7 +256,7 @@ public final class Projector {
         private void branch(String name, RawCursor element, Branch below) {
             if (element.isDocument()) {
                 out.openDocument(name);
-                fields(element.document(), below, false);
+                fields(element.document(), below);
                 out.close();
             } else if (element.isArray()) {
                 out.openArray(name);
@@ -265,7 +264,7 @@ public final class Projector {
                 out.close();
             } else if (computes(below)) {
                 out.openDocument(name);
-                fields(RawDocument.EMPTY, below, false);
+                fields(RawDocument.EMPTY, below);
                 out.close();
             } else if (keepsOthers()) {
                 out.element(element);

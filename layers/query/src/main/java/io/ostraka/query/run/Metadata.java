@@ -3,8 +3,10 @@ package io.ostraka.query.run;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonDocument;
@@ -12,8 +14,8 @@ import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
- * What {@code $meta} tells of documents beside what is in them. Where somebody asks for it, it travels in a field of its
- * own at the end of the document, which no client is shown.
+ * A value that {@code $meta} reads. It is attached to the document as {@link RawDocument#metadata}, and becomes a trailing
+ * field only on the way from a shard to the router that requested it.
  */
 public enum Metadata {
     /** How well the words match; the greatest first. */
@@ -30,7 +32,6 @@ public enum Metadata {
     RAND_VAL("randVal", false);
 
     private static final Metadata[] ALL = values();
-    private static final Set<Metadata> EVERY = EnumSet.allOf(Metadata.class);
 
     private final String word;
     private final String field;
@@ -91,11 +92,6 @@ public enum Metadata {
         return false;
     }
 
-    /** Whether a document's field is one of these. */
-    public static boolean isField(RawCursor field) {
-        return field.nameLength() > 0 && field.array()[field.nameOffset()] == '$' && isField(field.name());
-    }
-
     /** All that some part of a command asks for. */
     public static Set<Metadata> named(BsonValue value) {
         Set<Metadata> found = EnumSet.noneOf(Metadata.class);
@@ -125,56 +121,62 @@ public enum Metadata {
         }
     }
 
-    /** A document that tells it. */
     public RawDocument with(RawDocument document, double value) {
-        return beside(document, 32).put(field, value).build();
+        return document.withMetadata(others(document).put(field, value).build());
     }
 
-    /** A document that tells it. */
     public RawDocument with(RawDocument document, long value) {
-        return beside(document, 32).put(field, value).build();
+        return document.withMetadata(others(document).put(field, value).build());
     }
 
-    /** A document that tells it. */
     public RawDocument with(RawDocument document, RawDocument value) {
-        return beside(document, value.size() + 32).put(field, value).build();
+        return document.withMetadata(others(document).put(field, value).build());
     }
 
-    /** A document that tells it, in the place of what it told before. */
     public RawDocument withArray(RawDocument document, RawDocument array) {
-        RawDocument before = document.find(field) == null ? document : without(document, Set.of(this));
-        return beside(before, array.size() + 32).putArray(field, array).build();
+        return document.withMetadata(others(document).putArray(field, array).build());
     }
 
-    private static RawBuilder beside(RawDocument document, int more) {
-        return new RawBuilder(document.size() + more).elements(document);
-    }
-
-    private static boolean tells(RawDocument document) {
-        RawCursor field = document.cursor();
-        while (field.next()) {
-            if (isField(field)) {
-                return true;
+    private RawBuilder others(RawDocument document) {
+        RawBuilder others = new RawBuilder(document.metadata().size() + 32);
+        for (RawCursor value = document.metadata().cursor(); value.next(); ) {
+            if (!value.nameEquals(field)) {
+                others.element(value);
             }
         }
-        return false;
+        return others;
     }
 
-    /** A document that tells nothing. */
     public static RawDocument without(RawDocument document) {
-        return tells(document) ? without(document, EVERY) : document;
+        return document.withMetadata(RawDocument.EMPTY);
     }
 
-    private static RawDocument without(RawDocument document, Set<Metadata> what) {
-        RawBuilder shown = new RawBuilder(document.size());
-        RawCursor field = document.cursor();
-        while (field.next()) {
-            if (!isField(field)
-                    || !what.contains(
-                            of(new BsonString(field.name().substring(1))).orElseThrow())) {
-                shown.element(field);
+    /** Appends a document's metadata to its fields, for a router. */
+    public static RawDocument encode(RawDocument document) {
+        return new RawBuilder(document.sizeWithMetadata())
+                .elements(document)
+                .elements(document.metadata())
+                .build();
+    }
+
+    /** Reverses {@link #encode}. Of two fields with one name, the first is the user's. */
+    public static RawDocument decode(RawDocument encoded, Set<Metadata> requested) {
+        if (requested.isEmpty()) {
+            return encoded;
+        }
+        Map<Metadata, Integer> offsets = new EnumMap<>(Metadata.class);
+        for (RawCursor value = encoded.cursor(); value.next(); ) {
+            for (Metadata each : requested) {
+                if (value.nameEquals(each.field)) {
+                    offsets.put(each, value.elementOffset());
+                }
             }
         }
-        return shown.build();
+        RawBuilder document = new RawBuilder(encoded.size());
+        RawBuilder metadata = new RawBuilder(32);
+        for (RawCursor value = encoded.cursor(); value.next(); ) {
+            (offsets.containsValue(value.elementOffset()) ? metadata : document).element(value);
+        }
+        return document.build().withMetadata(metadata.build());
     }
 }

@@ -30,16 +30,29 @@ final class SortValues {
         int throughArrays = 0;
         for (int i = 0; i < values.length; i++) {
             Extreme extreme = new Extreme(parts.get(i).descending(), collation);
-            extreme.walk(document, parts.get(i).path(), 0);
+            extreme.walk(
+                    isMetadata(parts.get(i)) ? document.metadata() : document,
+                    parts.get(i).path(),
+                    0);
             values[i] = extreme.best;
             throughArrays += extreme.candidates > 1 ? 1 : 0;
         }
         if (throughArrays > 1) {
             new SortValues(parts, collation)
                     .inDocument(
-                            document, IntStream.range(0, values.length).boxed().toList(), 0, values);
+                            document,
+                            IntStream.range(0, values.length)
+                                    .filter(i -> !isMetadata(parts.get(i)))
+                                    .boxed()
+                                    .toList(),
+                            0,
+                            values);
         }
         return values;
+    }
+
+    private static boolean isMetadata(SortPattern.Part part) {
+        return part.path().text().startsWith("$");
     }
 
     /** Fills in the values of a group of parts whose paths agree before {@code depth}. */

@@ -51,7 +51,7 @@ public final class FieldSetter {
                 builder.element(field);
             }
         }
-        return builder.build();
+        return builder.build().withMetadata(level.metadata());
     }
 
     /** Sets a path as {@code $addFields} does: in every element of an array on the path. */

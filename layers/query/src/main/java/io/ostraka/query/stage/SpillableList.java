@@ -113,17 +113,17 @@ public final class SpillableList<T> extends AbstractList<T> implements RandomAcc
 
         @Override
         public long bytes(RawDocument document) {
-            return document.size();
+            return document.sizeWithMetadata();
         }
 
         @Override
         public byte[] encode(RawDocument document) {
-            return document.toByteArray();
+            return document.pack();
         }
 
         @Override
         public RawDocument decode(byte[] bytes) {
-            return RawDocument.of(bytes);
+            return RawDocument.unpack(bytes, 0);
         }
     }
 

@@ -320,8 +320,8 @@ public sealed interface Stage {
         }
     }
 
-    /** Ends a shard's half of a pipeline and returns metadata to the merging process. */
-    record Tell(Set<Metadata> metadata) implements Stage {
+    /** Encodes metadata at the end of a shard's half of a pipeline, or decodes it where it is {@code received}. */
+    record Tell(Set<Metadata> metadata, boolean received) implements Stage {
         public static final String NAME = "$ostrakaTell";
 
         public Tell {
@@ -398,7 +398,11 @@ public sealed interface Stage {
 
     /** Returns the metadata that the stage needs from its input. */
     default Set<Metadata> metadata() {
-        return readsOthers() && !(this instanceof Facet) ? Set.of() : Metadata.named(toBson());
+        return switch (this) {
+            case Lookup lookup -> Metadata.named(lookup.source.get("let", new BsonDocument()));
+            case UnionWith _ -> Set.of();
+            default -> Metadata.named(toBson());
+        };
     }
 
     /** Whether the stage must be first. */
@@ -461,7 +465,7 @@ public sealed interface Stage {
             case UnionWith union -> new BsonDocument("$unionWith", union.source);
             case Documents documents -> new BsonDocument("$documents", documents.source);
             case GeoNear near -> new BsonDocument("$geoNear", near.source);
-            case Tell(var metadata) ->
+            case Tell(var metadata, var _) ->
                 new BsonDocument(
                         Tell.NAME,
                         new BsonArray(metadata.stream()

@@ -139,8 +139,10 @@ final class ModifierParser {
     }
 
     private static Modifier addToSet(String path, BsonValue argument) {
-        if (argument.isDocument() && argument.asDocument().containsKey("$each")) {
-            if (argument.asDocument().size() > 1) {
+        if (argument instanceof BsonDocument fields
+                && !fields.isEmpty()
+                && fields.getFirstKey().equals("$each")) {
+            if (fields.size() > 1) {
                 throw BAD_VALUE.because("Found unexpected fields after $each in $addToSet: %s", Values.show(argument));
             }
             return new Modifier.AddToSet(each("$addToSet", argument.asDocument().get("$each")));

@@ -53,7 +53,7 @@ final class PartitionSort implements BlockingStage {
             byte[] within = order.keyOf(document, context.collation()).bytes();
             byte[] key = Arrays.copyOf(part.bytes(), part.bytes().length + within.length);
             System.arraycopy(within, 0, key, part.bytes().length, within.length);
-            sort.add(new KeyString(key, new byte[0]), new Item(part, document), document.size() + 64);
+            sort.add(new KeyString(key, new byte[0]), new Item(part, document), document.sizeWithMetadata() + 64);
         });
         Iterator<Item> items = sort.inOrder();
         return new Iterator<>() {
@@ -99,7 +99,7 @@ final class PartitionSort implements BlockingStage {
         @Override
         public byte[] encode(Item item) {
             byte[] partition = item.partition.bytes();
-            byte[] document = item.document.toByteArray();
+            byte[] document = item.document.pack();
             return ByteBuffer.allocate(Integer.BYTES + partition.length + document.length)
                     .putInt(partition.length)
                     .put(partition)
@@ -112,7 +112,7 @@ final class PartitionSort implements BlockingStage {
             int document = Integer.BYTES + ByteBuffer.wrap(bytes).getInt();
             return new Item(
                     new KeyString(Arrays.copyOfRange(bytes, Integer.BYTES, document), new byte[0]),
-                    RawDocument.of(Arrays.copyOfRange(bytes, document, bytes.length)));
+                    RawDocument.unpack(bytes, document));
         }
     }
 }

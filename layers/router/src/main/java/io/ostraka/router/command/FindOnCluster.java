@@ -124,9 +124,12 @@ final class FindOnCluster extends DeclaredCommand<FindRequest> {
     }
 
     private MergedCursor.Shape merged(FindRequest request, Filter filter, Collation collation, Operation operation) {
-        UnaryOperator<RawDocument> last = metadata(request).isEmpty() ? UnaryOperator.identity() : Metadata::without;
+        Set<Metadata> requested = metadata(request);
+        UnaryOperator<RawDocument> last =
+                requested.isEmpty() ? UnaryOperator.identity() : document -> Metadata.decode(document, requested);
         if (request.returnKey()) {
-            last = document -> document.find(Metadata.INDEX_KEY.field()) instanceof RawCursor key
+            last = document -> Metadata.decode(document, requested).metadata().find(Metadata.INDEX_KEY.field())
+                            instanceof RawCursor key
                     ? key.document()
                     : RawDocument.EMPTY;
         } else if (projectsHere(request, filter)) {
@@ -135,7 +138,7 @@ final class FindOnCluster extends DeclaredCommand<FindRequest> {
                             request.projection(), Variables.of(request.let(), services.context(operation))),
                     filter,
                     services.context(operation).with(collation));
-            last = document -> Metadata.without(projector.apply(document));
+            last = document -> projector.apply(Metadata.decode(document, requested));
         }
         return new MergedCursor.Shape(
                 MergeOrder.of(request.sort(), filter, collation),

@@ -8,8 +8,10 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.GeoTests;
 import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.geo.Near;
+import io.ostraka.query.run.Metadata;
 import io.ostraka.query.sort.SortPattern;
 import java.util.Optional;
+import java.util.Set;
 import org.bson.BsonDouble;
 
 /** The order in which each shard gives its documents, and in which they are merged. */
@@ -29,7 +31,9 @@ public interface MergeOrder {
 
     /** The order of a sort. */
     static MergeOrder by(SortPattern sort, Collation collation) {
-        return document -> sort.keyOf(document, collation).bytes();
+        Set<Metadata> metadata = sort.metadata();
+        return document ->
+                sort.keyOf(Metadata.decode(document, metadata), collation).bytes();
     }
 
     /** Nearest first. */

@@ -201,4 +201,14 @@ class PlannerTest {
         assertThat(aggregate("mixed", "{$match: {$expr: {$gt: [{$toInt: '$s'}, 1]}, k: 'n'}}", ""))
                 .hasSize(1);
     }
+
+    @ParameterizedTest
+    @CsvSource({"200, false", "300, true"})
+    void explainReportsTooManyScansToMerge(int values, boolean reached) {
+        index("merged", "{a: 1, b: 1}");
+        assertThat(run("{explain: {find: 'merged', sort: {b: 1}, filter: {a: {$in: "
+                                + IntStream.range(0, values).boxed().toList() + "}}}}")
+                        .get("queryPlanner", Document.class))
+                .containsEntry("maxScansToExplodeReached", reached);
+    }
 }

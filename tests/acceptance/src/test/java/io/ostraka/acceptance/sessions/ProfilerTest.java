@@ -113,7 +113,7 @@ class ProfilerTest {
                 .containsEntry("keysExamined", 25L)
                 .containsEntry("cursorExhausted", true)
                 .containsEntry("client", "127.0.0.1")
-                .containsKeys("millis", "ts", "responseLength", "protocol", "numYield", "locks", "allUsers", "user")
+                .containsKeys("millis", "ts", "responseLength", "protocol", "allUsers", "user")
                 .doesNotContainKey("hasSortStage");
         assertThat(entries.get(4).get("command", Document.class)).containsEntry("find", "things");
         assertThat(entries.get(5))

@@ -32,6 +32,7 @@ import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.plan.PlanMemory;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.plan.PlanPrinter;
+import io.ostraka.query.plan.PlanningLimit;
 import io.ostraka.query.plan.QueryShape;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
@@ -40,6 +41,7 @@ import io.ostraka.query.value.ValueSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
@@ -213,12 +215,14 @@ public final class QueryExplainer {
                 .append(
                         "planCacheShapeHash",
                         new BsonString(QueryShape.of(query).hash()))
-                .append("planCacheKey", new BsonString(QueryShape.of(query).hash()))
-                .append("maxIndexedOrSolutionsReached", BsonBoolean.FALSE)
-                .append("maxIndexedAndSolutionsReached", BsonBoolean.FALSE)
-                .append("maxScansToExplodeReached", BsonBoolean.FALSE)
-                .append("winningPlan", use.planned(winning))
-                .append("rejectedPlans", rejected);
+                .append("planCacheKey", new BsonString(QueryShape.of(query).hash()));
+        Set<PlanningLimit> reached = collection
+                .map(entry -> selection.limitsReached(opened.view(), entry))
+                .orElse(Set.of());
+        for (PlanningLimit limit : PlanningLimit.values()) {
+            planner.put(limit.explainField(), BsonBoolean.valueOf(reached.contains(limit)));
+        }
+        planner.append("winningPlan", use.planned(winning)).append("rejectedPlans", rejected);
         BsonDocument parts = new BsonDocument("queryPlanner", planner);
         if (verbosity != QUERY_PLANNER) {
             BsonDocument stats = use.done(collection
