@@ -125,8 +125,7 @@ when { find: "things", collation: { locale: "en", nothing: 1 } }
 fails IDLUnknownField
 when { find: "things", collation: { locale: "en", caseFirst: "always" } }
 fails BadValue
-differs Options that cannot take effect
-when { find: "things", collation: { locale: "simple", strength: 1 } }
+when { find: "things", collation: { locale: "simple", strength: 9 } }
 fails BadValue
 when { find: "things", collation: { locale: 1 } }
 fails TypeMismatch
