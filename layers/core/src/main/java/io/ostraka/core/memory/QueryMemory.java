@@ -104,7 +104,7 @@ public final class QueryMemory implements AutoCloseable {
     public synchronized void holdExpansion(long bytes) {
         if (bytes > expandedBytes && !closed) {
             if (!tryAdd(bytes - expandedBytes)) {
-                throw RequestMemory.exhausted("build a query plan", bytes);
+                throw RequestMemory.exhausted("build a query plan or index keys", bytes);
             }
             expandedBytes = bytes;
         }

@@ -287,18 +287,20 @@ public final class Inserter {
         private List<Ready> prepare(CollectionEntry collection) {
             List<Ready> group = new ArrayList<>();
             long bytes = 0;
+            long keyBytes = 0;
             int factor = parts.proposer().bulkFactor();
-            while (next < documents.size() && !WriteLimits.isInsertFull(group.size(), bytes, factor)) {
+            while (next < documents.size()
+                    && keyBytes < WriteLimits.PROPOSAL_KEY_BYTES
+                    && !WriteLimits.isInsertFull(group.size(), bytes, factor)) {
                 int index = next++;
                 try {
                     RawDocument document = parts.prepare(collection, documents.get(index));
                     checkFits(collection, document);
                     parts.validators().check(collection, document, operation);
-                    group.add(new Ready(
-                            index,
-                            document,
-                            parts.indexer().keys(collection, document),
-                            DocumentOwnership.shardKey(collection, document)));
+                    List<DocumentKeys> keys = parts.indexer().keys(collection, document);
+                    keyBytes += DocumentKeys.bytes(keys);
+                    WriteLimits.checkKeyBytes(keyBytes);
+                    group.add(new Ready(index, document, keys, DocumentOwnership.shardKey(collection, document)));
                     bytes += document.size();
                 } catch (CommandException refused) {
                     operation.checkAlive(); // An interrupted validator fails the command, not the document.

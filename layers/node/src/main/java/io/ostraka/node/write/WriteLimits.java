@@ -1,6 +1,7 @@
 package io.ostraka.node.write;
 
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.query.index.IndexKeys;
 
 /** Bounds of one proposal of a command that writes many documents. */
 public final class WriteLimits {
@@ -45,6 +46,7 @@ public final class WriteLimits {
                     "The index keys of one write exceed %d bytes. Index fewer array elements or shorter values.",
                     MAX_KEY_BYTES);
         }
+        IndexKeys.charge(bytes);
     }
 
     /** Whether a proposal that inserts this much is full. */

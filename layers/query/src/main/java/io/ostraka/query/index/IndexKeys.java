@@ -12,6 +12,7 @@ import io.ostraka.core.key.HashedValue;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.KeyStringBuilder;
 import io.ostraka.core.memory.MemoryBudget;
+import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.collation.Collation;
@@ -42,6 +43,11 @@ public final class IndexKeys {
 
     /** A compound multikey index repeats its other fields for every array element, so keys can far outgrow their document. */
     private static final long MAX_KEY_BYTES = Math.max(64 << 20, MemoryBudget.HEAP.capacity() / RequestMemory.COPIES);
+
+    private static final long UNCHARGED_BYTES = 1 << 20;
+
+    /** The objects that hold one key until it is proposed. */
+    private static final long KEY_HEAP_BYTES = 160;
 
     private final List<IndexField> fields;
     /** Of each field that is derived, what makes its parts of keys; null of others. */
@@ -95,6 +101,13 @@ public final class IndexKeys {
                 false,
                 Optional.empty(),
                 collation);
+    }
+
+    /** Charges the current request for the keys that it holds at once, and for their copy in a proposal. */
+    public static void charge(long keyBytes) {
+        if (keyBytes > UNCHARGED_BYTES) {
+            QueryMemory.current().holdExpansion(2 * keyBytes);
+        }
     }
 
     private static BsonValue[] absent(IndexDefinition index) {
@@ -175,6 +188,7 @@ public final class IndexKeys {
         private boolean found;
         private long multikey;
         private long keyBytes;
+        private long uncheckedBytes;
 
         private void derive(int field, DerivedKeys.Parts of) {
             parts[field] = of;
@@ -280,6 +294,12 @@ public final class IndexKeys {
                 KeyString key = builder.build();
                 if (keys.putIfAbsent(key, key) == null) {
                     keyBytes += key.bytes().length;
+                }
+                uncheckedBytes += KEY_HEAP_BYTES + key.bytes().length;
+                if (uncheckedBytes > UNCHARGED_BYTES) {
+                    uncheckedBytes = 0;
+                    QueryMemory.current().checkInterrupted();
+                    charge(keyBytes + KEY_HEAP_BYTES * keys.size() / 2);
                 }
                 if (keyBytes > MAX_KEY_BYTES) {
                     throw ErrorCode.EXCEEDED_MEMORY_LIMIT.because(

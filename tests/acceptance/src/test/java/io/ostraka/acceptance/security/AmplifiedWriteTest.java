@@ -123,6 +123,29 @@ class AmplifiedWriteTest {
                 .isEqualTo(new BsonInt32(20));
     }
 
+    @Test
+    void insertsWithLargeKeysAreSplitAndShareTheBudget() throws Exception {
+        run("{createIndexes: 'inserted', indexes: [{key: {a: 1, s: 1}, name: 'k'}]}");
+        String document = "{s: '" + TEXT + "', a: [" + join(150, Integer::toString) + "]},";
+        assertThat(run("{insert: 'inserted', documents: [" + document.repeat(4) + "]}")
+                        .get("n"))
+                .isEqualTo(new BsonInt32(4));
+        Callable<List<Integer>> insert = () -> errors(run("{insert: 'inserted', documents: [" + document + "]}"));
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Future<List<Integer>> codes : threads.invokeAll(Collections.nCopies(12, insert))) {
+                assertThat(codes.get()).isSubsetOf(EXCEEDED_MEMORY_LIMIT);
+            }
+        }
+    }
+
+    @Test
+    void indexingManyEqualElementsCanTimeOut() throws IOException {
+        run("{createIndexes: 'equal', indexes: [{key: {a: 1, s: 1}, name: 'k'}]}");
+        assertThat(code(send("{insert: 'equal', maxTimeMS: 500, documents: [{s: '" + TEXT.repeat(5) + "', a: ["
+                        + "1,".repeat(200_000) + "]}]}")))
+                .isEqualTo(50);
+    }
+
     private static RawDocument update(String collection, String update) throws IOException {
         return run("{update: '" + collection + "', updates: [{q: {}, multi: true, u: " + update + "}]}");
     }
