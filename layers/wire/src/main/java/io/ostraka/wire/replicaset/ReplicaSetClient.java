@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.HOST_UNREACHABLE;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
@@ -34,7 +35,8 @@ public final class ReplicaSetClient {
     private final ClusterClient client;
     private final String connectionString;
     private final AtomicInteger rotation = new AtomicInteger();
-    private final AtomicBoolean probing = new AtomicBoolean();
+    private final AtomicBoolean discovering = new AtomicBoolean();
+    private @Nullable TopologyProbe probe;
     private volatile List<String> hosts;
     private volatile String primary;
     private volatile String name;
@@ -81,7 +83,9 @@ public final class ReplicaSetClient {
 
     /** Probes the members and describes them for {@code connPoolStats}. */
     public BsonArray describeMembers(Operation operation) {
-        return ReplicaSetTopology.probe(client, hosts, operation).describe(hosts);
+        return new TopologyProbe(client, hosts, operation.deadline().clock())
+                .await(operation)
+                .describe(hosts);
     }
 
     /** Runs a client's command on the primary. */
@@ -146,11 +150,16 @@ public final class ReplicaSetClient {
                     primary = member;
                     return reply;
                 } catch (CommandException error) {
-                    if (!policy.allowsRetry(error)) {
+                    boolean ranLong = clock.nanos() - sent > RetryPolicy.ELECTION_TIMEOUT.toNanos();
+                    // Resending after the primary's own timeout would make that wait endless.
+                    if (!policy.allowsRetry(error) || (ranLong && error.code() == ErrorCode.EXCEEDED_TIME_LIMIT)) {
+                        if (RetryPolicy.mayHideFailover(error)) {
+                            discoverInBackground(clock);
+                        }
                         throw policy.report(error, name);
                     }
                     errors.add(error);
-                    if (clock.nanos() - sent > RetryPolicy.ELECTION_TIMEOUT.toNanos()) {
+                    if (ranLong) {
                         // The member ran the command as primary, so the election starts only now.
                         searchStart = clock.nanos();
                     }
@@ -172,20 +181,29 @@ public final class ReplicaSetClient {
         if (!known.isStale(clock)) {
             return known;
         }
-        if (!hedge || known.isExpired(clock)) {
-            known = ReplicaSetTopology.probe(client, hosts, operation);
-            topology = known;
-        } else if (probing.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("probe-" + name).start(() -> {
+        TopologyProbe running = startProbe(clock);
+        return hedge && !known.isExpired(clock) ? known : running.await(operation);
+    }
+
+    private synchronized TopologyProbe startProbe(Clock clock) {
+        if (probe == null || probe.result().isDone()) {
+            probe = new TopologyProbe(client, hosts, clock);
+            var _ = probe.result().thenAccept(found -> topology = found);
+        }
+        return probe;
+    }
+
+    /** Operations with short deadlines end before they can detect a silent primary, and would all be sent to it. */
+    private void discoverInBackground(Clock clock) {
+        if (hosts.size() > 1 && discovering.compareAndSet(false, true)) {
+            Thread.ofVirtual().name("discover-" + name).start(() -> {
                 try {
-                    topology = ReplicaSetTopology.probe(
-                            client, hosts, Operation.ofProcess("hello", "admin", Deadline.never(clock)));
+                    discover(Operation.ofProcess("hello", "admin", Deadline.never(clock)));
                 } finally {
-                    probing.set(false);
+                    discovering.set(false);
                 }
             });
         }
-        return known;
     }
 
     private CommandException timeoutError(RetryPolicy policy, List<CommandException> errors) {

@@ -2,6 +2,7 @@ package io.ostraka.wire.replicaset;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.wire.client.ClusterClient;
@@ -26,28 +27,25 @@ record ReplicaSetTopology(List<MemberState> members, long atNanos) {
 
     record MemberState(String host, boolean primary, BsonDocument tags, long lastWriteMillis, long pingMillis) {}
 
-    static ReplicaSetTopology probe(ClusterClient client, List<String> hosts, Operation operation) {
-        Clock clock = operation.deadline().clock();
-        List<MemberState> members = new ArrayList<>();
-        for (String host : hosts) {
-            long sent = clock.nanos();
-            BsonDocument reply = hello(client, host, PROBE_TIMEOUT_MILLIS, operation);
-            boolean primary = BsonBoolean.TRUE.equals(reply.get("isWritablePrimary"));
-            if (primary || BsonBoolean.TRUE.equals(reply.get("secondary"))) {
-                long written =
-                        reply.getDocument("lastWrite", new BsonDocument()).get("lastWriteDate")
-                                        instanceof BsonDateTime date
-                                ? date.getValue()
-                                : 0;
-                members.add(new MemberState(
-                        host,
-                        primary,
-                        reply.getDocument("tags", new BsonDocument()),
-                        written,
-                        (clock.nanos() - sent) / 1_000_000));
-            }
+    /** Returns a member's state, or empty if it cannot serve reads. */
+    static Optional<MemberState> probe(ClusterClient client, String host, Clock clock) {
+        long sent = clock.nanos();
+        BsonDocument reply =
+                hello(client, host, PROBE_TIMEOUT_MILLIS, Operation.ofProcess("hello", "admin", Deadline.never(clock)));
+        boolean primary = BsonBoolean.TRUE.equals(reply.get("isWritablePrimary"));
+        if (!primary && !BsonBoolean.TRUE.equals(reply.get("secondary"))) {
+            return Optional.empty();
         }
-        return new ReplicaSetTopology(List.copyOf(members), clock.nanos());
+        long written =
+                reply.getDocument("lastWrite", new BsonDocument()).get("lastWriteDate") instanceof BsonDateTime date
+                        ? date.getValue()
+                        : 0;
+        return Optional.of(new MemberState(
+                host,
+                primary,
+                reply.getDocument("tags", new BsonDocument()),
+                written,
+                (clock.nanos() - sent) / 1_000_000));
     }
 
     /** Returns a member's reply to {@code hello}, or an empty document if it is unreachable. */

@@ -42,6 +42,14 @@ public enum RetryPolicy {
         return didNotRun || (this != AT_MOST_ONCE && error.code().kind() == ErrorCode.Kind.FAILOVER);
     }
 
+    /** Whether a command may have ended without any reply from the member. */
+    static boolean mayHideFailover(CommandException error) {
+        return switch (error.code()) {
+            case MAX_TIME_MS_EXPIRED, CLIENT_DISCONNECT, INTERRUPTED, NETWORK_TIMEOUT, HOST_UNREACHABLE -> true;
+            default -> false;
+        };
+    }
+
     /** Returns how long to keep trying, given the latest error from each member. */
     Duration timeout(List<CommandException> errors) {
         if (this == INTERNAL) {
