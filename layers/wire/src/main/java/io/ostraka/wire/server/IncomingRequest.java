@@ -114,10 +114,9 @@ final class IncomingRequest implements AutoCloseable {
     }
 
     /** Whether a peer that is slow to send the request or to read the reply is keeping other requests waiting. */
-    boolean stallsOthers(long sendingSinceNanos) {
+    boolean stallsOthers(TransferWatch watch, long sendingSinceNanos) {
         long since = admittedNanos != 0 ? admittedNanos : sendingSinceNanos;
-        return since != 0
-                && server.nanos() - since > STALLED_NANOS
+        return watch.stalledNanos(since, server.nanos()) > STALLED_NANOS
                 && (reservation.isContended() || memory.isContended());
     }
 

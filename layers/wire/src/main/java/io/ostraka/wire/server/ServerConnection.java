@@ -48,6 +48,13 @@ final class ServerConnection {
     /** Copying a larger reply costs more than two extra writes. */
     private static final int UNCOPIED_FROM = 256 << 10;
 
+    private static final int PROGRESS_BYTES = 128 << 10;
+
+    /** While others wait for a message's memory, only about 4.5 Mbit/s counts as progress. */
+    private static final int CONTENDED_PROGRESS_BYTES = 8 << 20;
+
+    private final TransferWatch transfer;
+    private final TransferWatch contendedTransfer;
     private final WireServer server;
     private final Link link;
     private final NetworkCounters counters;
@@ -71,6 +78,8 @@ final class ServerConnection {
             WireServer server, Link link, long number, Optional<ClusterHandshake> handshake, int requestsAtOnce) {
         this.server = server;
         this.link = link;
+        transfer = new TransferWatch(link::progress, PROGRESS_BYTES, server.nanos());
+        contendedTransfer = new TransferWatch(link::progress, CONTENDED_PROGRESS_BYTES, server.nanos());
         this.counters = server.counters();
         this.handshake = handshake;
         this.limits = new UnauthenticatedLimits(server.requiresAuthentication(), server.clock());
@@ -86,6 +95,10 @@ final class ServerConnection {
 
     Client client() {
         return client;
+    }
+
+    TransferWatch transfer() {
+        return transfer;
     }
 
     Link link() {
@@ -162,7 +175,7 @@ final class ServerConnection {
     boolean stallsOthers() {
         IncomingRequest request = current;
         long sendingSince = link.sendingSinceNanos();
-        return request != null && request.stallsOthers(sendingSince);
+        return request != null && request.stallsOthers(contendedTransfer, sendingSince);
     }
 
     /** @return whether the connection goes on */

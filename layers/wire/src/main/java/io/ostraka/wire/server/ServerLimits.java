@@ -11,8 +11,8 @@ import java.time.Duration;
  * @param platformConnections connections at once that are read by platform threads; those that come after them are read by
  *     virtual ones
  * @param perClusterConnection requests at once on one connection of our own processes
- * @param sends within which a client must take an answer; slower ones are disconnected
- * @param receives within which a request that has begun to arrive must be there, over a slow line as well
+ * @param sends how long a reply may make no progress before its client is disconnected
+ * @param receives how long a partly received request may make no progress
  * @param abandoned after which a request that still runs is ended if its client has gone
  * @param closes within which everything must have ended when the server stops
  */

@@ -277,14 +277,12 @@ public final class WireServer implements AutoCloseable {
                     Link link = connection.link();
                     endIfSlow(
                             link,
-                            now,
-                            link.sendingSinceNanos(),
+                            connection.transfer().stalledNanos(link.sendingSinceNanos(), now),
                             parts.limits().sends(),
                             "the client is not reading its replies");
                     endIfSlow(
                             link,
-                            now,
-                            link.receivingSinceNanos(),
+                            connection.transfer().stalledNanos(link.receivingSinceNanos(), now),
                             parts.limits().receives(),
                             "timed out waiting for the rest of a message");
                     if (connection.timedOutUnauthenticated()) {
@@ -309,8 +307,8 @@ public final class WireServer implements AutoCloseable {
         }
     }
 
-    private static void endIfSlow(Link link, long now, long since, Duration within, String why) {
-        if (since != 0 && now - since > within.toNanos()) {
+    private static void endIfSlow(Link link, long stalledNanos, Duration within, String why) {
+        if (stalledNanos > within.toNanos()) {
             LogEvent.log(
                     LOG.atInfo(), 20_000_076, "Closing the connection from {remote}: {reason}", link.remote(), why);
             link.close();

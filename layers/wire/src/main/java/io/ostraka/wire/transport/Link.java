@@ -87,7 +87,7 @@ public interface Link extends Closeable {
         return "";
     }
 
-    /** Returns a number that rises while a large frame is in transit in either direction. */
+    /** Returns a count of bytes that rises while a large frame is in transit in either direction. */
     default long progress() {
         return 0;
     }

@@ -260,7 +260,7 @@ final class SocketLink implements Link {
         if (read < 0) {
             throw new FrameException("the connection ended within a message");
         }
-        progress.incrementAndGet();
+        progress.addAndGet(read);
         return read;
     }
 
@@ -268,12 +268,7 @@ final class SocketLink implements Link {
     public void send(byte[] frame) throws IOException {
         sendingSince = clock.nanos() | 1; // 0 means that nothing is being sent
         try {
-            int from = 0;
-            for (; frame.length - from > WRITE_BYTES; from += WRITE_BYTES) {
-                out.write(frame, from, WRITE_BYTES);
-                progress.incrementAndGet();
-            }
-            out.write(frame, from, frame.length - from);
+            write(frame, 0, frame.length);
         } finally {
             sendingSince = 0;
         }
@@ -284,11 +279,20 @@ final class SocketLink implements Link {
         sendingSince = clock.nanos() | 1;
         try {
             for (ByteBuffer part : parts) {
-                out.write(part.array(), part.arrayOffset() + part.position(), part.remaining());
+                write(part.array(), part.arrayOffset() + part.position(), part.remaining());
             }
         } finally {
             sendingSince = 0;
         }
+    }
+
+    private void write(byte[] bytes, int offset, int length) throws IOException {
+        int sent = 0;
+        for (; length - sent > WRITE_BYTES; sent += WRITE_BYTES) {
+            out.write(bytes, offset + sent, WRITE_BYTES);
+            progress.addAndGet(WRITE_BYTES);
+        }
+        out.write(bytes, offset + sent, length - sent);
     }
 
     @Override
