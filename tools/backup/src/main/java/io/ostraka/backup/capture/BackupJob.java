@@ -43,13 +43,15 @@ public final class BackupJob {
      * @param keep how many backups the archive retains
      * @param maxLagBytes how much unarchived log a member keeps
      * @param networkOnly whether to download even the files that this host can read
+     * @param leaseDuration how long the servers wait for this job, and this job for them
      */
-    public record Settings(boolean follow, Duration interval, int keep, long maxLagBytes, boolean networkOnly) {
-        /** How long the servers wait for this job, and this job for them. */
-        Duration leaseDuration() {
-            return follow ? Duration.ofHours(1) : Duration.ofMinutes(5);
-        }
-    }
+    public record Settings(
+            boolean follow,
+            Duration interval,
+            int keep,
+            long maxLagBytes,
+            boolean networkOnly,
+            Duration leaseDuration) {}
 
     private final Deployment deployment;
     private final Archive archive;

@@ -8,6 +8,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
 import io.ostraka.backup.archive.BackupException;
 import io.ostraka.backup.archive.Manifest;
+import io.ostraka.backup.archive.Parallel;
 import io.ostraka.backup.archive.Reporter;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.spec.BackupSpecs;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.NullMarked;
 final class Deployment {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
     private static final long RELEASE_TIMEOUT_SECONDS = 3;
+    private static final int RENEWALS_PER_LEASE = 5;
 
     private final MongoDatabase admin;
     private final BackupJob.Settings settings;
@@ -74,6 +76,31 @@ final class Deployment {
         return command(BackupSpecs.LEASE, lease)
                 .append("seconds", new BsonInt64(settings.leaseDuration().toSeconds()))
                 .append("maxBytes", new BsonInt64(settings.maxLagBytes()));
+    }
+
+    /** Runs a download, which can outlast a lease, and renews the leases meanwhile. */
+    void whileRenewing(List<String> shards, UUID lease, Runnable download) {
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        Duration interval = settings.leaseDuration().dividedBy(RENEWALS_PER_LEASE);
+        Thread.ofVirtual().name("backup-lease").start(() -> {
+            while (!await(done, interval)) {
+                Parallel.forEach(shards, shard -> renew(shard, lease));
+            }
+        });
+        try {
+            download.run();
+        } finally {
+            done.complete(true);
+        }
+    }
+
+    /** The offset 0 discards nothing, and does not recreate a released lease. */
+    private void renew(String shard, UUID lease) {
+        try {
+            admin.runCommand(addressed(shard, leaseCommand(lease).append("from", new BsonInt64(0))));
+        } catch (MongoException failed) {
+            // The download reports a lease that has expired.
+        }
     }
 
     void release(String shard, UUID lease) {

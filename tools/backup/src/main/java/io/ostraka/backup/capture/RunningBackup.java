@@ -71,7 +71,7 @@ final class RunningBackup {
 
     /** Archives the new part of every log. The shards are listed afterwards, so the list covers what was archived. */
     void poll() {
-        Parallel.forEach(logs, LogArchiver::poll);
+        deployment.whileRenewing(shards(), lease, () -> Parallel.forEach(logs, LogArchiver::poll));
         if (!deployment.shards().equals(shards())) {
             throw new DiscontinuityException("A shard was added or removed");
         }

@@ -120,7 +120,8 @@ final class BackupCommand implements ToolCommand {
                 interval == null ? Duration.ofDays(1) : Duration.ofSeconds(interval),
                 keep == null ? Integer.MAX_VALUE : keep,
                 (maxLag == null ? 4096L : maxLag.longValue()) << 20,
-                networkOnly);
+                networkOnly,
+                follow ? Duration.ofHours(1) : Duration.ofMinutes(5));
         try (MongoClient client = connection.connect()) {
             try {
                 new BackupJob(client, new Archive(Objects.requireNonNull(to)), settings, stop, reporter).run();
