@@ -16,6 +16,7 @@ import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,8 +56,16 @@ public final class CommitDecisions {
         writer = new PreparedWriter(parts);
     }
 
-    public boolean isOpen(TransactionId id) {
-        return transactions.findOpen(id).isPresent();
+    /** Returns whether a transaction is open. If so, it no longer expires, and the caller must commit or abort it. */
+    public boolean startCommit(TransactionId id) {
+        Optional<Transaction> open = transactions.findOpen(id);
+        open.ifPresent(Transaction::markCoordinating);
+        return open.isPresent();
+    }
+
+    /** The value of {@code transactionLifetimeLimitSeconds}. */
+    public Duration lifetime() {
+        return Duration.ofNanos(transactions.lifetimeNanos());
     }
 
     /** Commits this shard's changes and stores the decision in one write, whose cluster time is the commit time. */

@@ -90,6 +90,8 @@ public final class Transaction {
     private View view;
     private int overlaid;
     private volatile long activeNanos;
+    private volatile boolean coordinating;
+    private volatile int relocatedBytes;
     private boolean failed;
     private Optional<RawDocument> relocated = Optional.empty();
 
@@ -153,6 +155,20 @@ public final class Transaction {
 
     void markActive(long nanos) {
         activeNanos = nanos;
+    }
+
+    /** Whether this shard has started two-phase commit. Its coordinator then ends the transaction. */
+    boolean isCoordinating() {
+        return coordinating;
+    }
+
+    void markCoordinating() {
+        coordinating = true;
+    }
+
+    /** The size of the last document that was handed to the router. */
+    int relocatedBytes() {
+        return relocatedBytes;
     }
 
     long snapshotTime() {
@@ -239,6 +255,7 @@ public final class Transaction {
     /** Hands a document to the router, which inserts it on another shard. */
     void relocate(RawDocument document) {
         relocated = Optional.of(document);
+        relocatedBytes = document.size();
     }
 
     /** Whether the current command must stop, because later statements have to see the relocated document. */

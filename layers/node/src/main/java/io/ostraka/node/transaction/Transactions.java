@@ -39,6 +39,9 @@ public final class Transactions {
     /** An internal transaction blocks the retries of its write, so it must not outlive a failed router for long. */
     private static final long INTERNAL_IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** Time for a relocated document to reach the router and then its new shard: 4 s per MB. */
+    private static final long RELOCATION_NANOS_PER_BYTE = 4_000;
+
     private record Running(Operation operation, Transaction transaction) {}
 
     private final Map<RawDocument, Transaction> open = new ConcurrentHashMap<>();
@@ -53,6 +56,10 @@ public final class Transactions {
 
     public void setLifetime(long seconds) {
         lifetimeNanos = TimeUnit.SECONDS.toNanos(seconds);
+    }
+
+    long lifetimeNanos() {
+        return lifetimeNanos;
     }
 
     /** Sets the listener that receives the session and number of each transaction that stops accepting statements. */
@@ -289,8 +296,12 @@ public final class Transactions {
     /** Aborts the transactions that have exceeded their lifetime. */
     public void expire(long nowNanos) {
         for (Transaction transaction : open.values()) {
+            if (transaction.isCoordinating()) {
+                continue;
+            }
             if (transaction.isInternal()) {
-                if (nowNanos - transaction.activeNanos() > INTERNAL_IDLE_NANOS) {
+                if (nowNanos - transaction.activeNanos()
+                        > INTERNAL_IDLE_NANOS + RELOCATION_NANOS_PER_BYTE * transaction.relocatedBytes()) {
                     var _ = abortIfIdle(transaction);
                 }
             } else if (nowNanos - transaction.startedNanos() > lifetimeNanos) {

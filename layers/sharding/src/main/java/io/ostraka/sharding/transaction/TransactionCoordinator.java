@@ -8,6 +8,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class TransactionCoordinator {
-    private static final long PREPARE_TIMEOUT_MILLIS = 30_000;
+    private static final long MIN_PREPARE_TIMEOUT_MILLIS = 30_000;
 
     /** Named as in MongoDB's {@code twoPhaseCommitCoordinator} metrics. */
     enum Step {
@@ -100,9 +101,9 @@ final class TransactionCoordinator {
     RawDocument commit(CoordinateCommitRequest request, Operation operation) {
         TransactionId id = request.id();
         Commit commit = active.computeIfAbsent(id, _ -> new Commit(request.participants(), clock.wallMillis()));
-        operation.awaitLock(commit.lock, TimeUnit.MILLISECONDS.toNanos(2 * PREPARE_TIMEOUT_MILLIS));
+        operation.awaitLock(commit.lock, TimeUnit.MILLISECONDS.toNanos(2 * prepareTimeoutMillis()));
         try {
-            if (!request.participants().isEmpty() && decisions.isOpen(id)) {
+            if (!request.participants().isEmpty() && decisions.startCommit(id)) {
                 started.increment();
                 CommitDecisions.Decision decision;
                 try {
@@ -126,15 +127,35 @@ final class TransactionCoordinator {
                 id.number(), String.valueOf(cause.getMessage()));
     }
 
+    private long prepareTimeoutMillis() {
+        return Math.max(MIN_PREPARE_TIMEOUT_MILLIS, decisions.lifetime().toMillis());
+    }
+
+    /** Returns the latest prepare time. */
+    private BsonTimestamp prepare(CoordinateCommitRequest request, Operation operation) {
+        long timeoutMillis = prepareTimeoutMillis();
+        Deadline deadline = operation.deadline().atMost(timeoutMillis);
+        try {
+            return Collections.max(shards
+                    .runOnAll(
+                            request.participants(),
+                            new PrepareRequest(request.id(), self.get()).toRaw(),
+                            operation.task(PrepareRequest.NAME, deadline))
+                    .stream()
+                    .map(PrepareRequest::parseReply)
+                    .toList());
+        } catch (CommandException error) {
+            if (error.code() == ErrorCode.MAX_TIME_MS_EXPIRED && !deadline.equals(operation.deadline())) {
+                throw ErrorCode.EXCEEDED_TIME_LIMIT.because(
+                        "Shards %s did not all prepare within %d seconds. Write less, or raise transactionLifetimeLimitSeconds.",
+                        request.participants(), timeoutMillis / 1_000);
+            }
+            throw error;
+        }
+    }
+
     private CommitDecisions.Decision decide(CoordinateCommitRequest request, Commit commit, Operation operation) {
-        Operation voting =
-                operation.task(PrepareRequest.NAME, operation.deadline().atMost(PREPARE_TIMEOUT_MILLIS));
-        BsonTimestamp prepared = Collections.max(
-                shards
-                        .runOnAll(request.participants(), new PrepareRequest(request.id(), self.get()).toRaw(), voting)
-                        .stream()
-                        .map(PrepareRequest::parseReply)
-                        .toList());
+        BsonTimestamp prepared = prepare(request, operation);
         commit.step = Step.DECISION;
         CommitDecisions.Decision decision = decisions.commit(request.id(), request.participants(), prepared, operation);
         committed.increment();
