@@ -73,7 +73,6 @@ public record ProcessSettings(
                             client.exclusivePerPeer(),
                             Math.ceilDiv(client.platformReaders(), share),
                             client.connects(),
-                            client.answers(),
                             client.silence(),
                             client.signOfLife()));
         }

@@ -30,9 +30,6 @@ final class ShardFeed {
     /** How long a shard with nothing new keeps a question. */
     private static final long WAITS_MILLIS = 1_000;
 
-    /** Within which it must have answered one, an election included. */
-    private static final long ANSWERS_MILLIS = 30_000;
-
     /** A shard is asked to come to a time this often at most: each costs an entry in its log. */
     static final long REACH_PAUSE_NANOS = 10_000_000;
 
@@ -160,7 +157,7 @@ final class ShardFeed {
     }
 
     private void fetch() {
-        Operation operation = Operation.ofProcess("getMore", "admin", Deadline.in(services.clock(), ANSWERS_MILLIS));
+        Operation operation = Operation.ofProcess("getMore", "admin", Deadline.never(services.clock()));
         try {
             if (cursor.isPresent()) {
                 cursor.get().fetch(HELD, OptionalLong.of(WAITS_MILLIS), operation);

@@ -131,8 +131,7 @@ public final class ConfigServer implements AutoCloseable {
                 parts.clock(),
                 CoordinatorDriver.Limits.DEFAULT,
                 this::execute);
-        MigrationRunner runner = new MigrationRunner(
-                catalog, plans, shards, parts.clock(), MigrationRunner.Limits.DEFAULT, this::execute);
+        MigrationRunner runner = new MigrationRunner(catalog, plans, shards, parts.clock(), this::execute);
         services = new ConfigServices(
                 parts.store(),
                 catalog,

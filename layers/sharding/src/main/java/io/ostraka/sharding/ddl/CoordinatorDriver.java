@@ -50,21 +50,15 @@ public final class CoordinatorDriver implements AutoCloseable {
     /**
      * Bounds of waits.
      *
-     * @param callMillis how long one command to a shard may take before it is sent again
      * @param firstPauseMillis before the second attempt
      * @param lastPauseMillis the longest pause between attempts
      * @param lockMillis how long a change waits for another one of the same collection
-     * @param resultMillis how long a client without a deadline waits for a change's end; the change goes on
+     * @param resultMillis the interval at which a client's wait ends if a shard is unavailable; the change goes on
      * @param refusedMillis after how long a client is told that a step is refused which must be done; the change goes on
      */
     public record Limits(
-            long callMillis,
-            long firstPauseMillis,
-            long lastPauseMillis,
-            long lockMillis,
-            long resultMillis,
-            long refusedMillis) {
-        public static final Limits DEFAULT = new Limits(60_000, 20, 1_000, 300_000, 3_600_000, 60_000);
+            long firstPauseMillis, long lastPauseMillis, long lockMillis, long resultMillis, long refusedMillis) {
+        public static final Limits DEFAULT = new Limits(20, 1_000, 300_000, 3_600_000, 60_000);
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorDriver.class);
@@ -290,7 +284,7 @@ public final class CoordinatorDriver implements AutoCloseable {
                     "Resuming DDL operation {operation} from state {state}",
                     coordinator.id().toJson(),
                     stored.get("state"));
-            locks.acquire(coordinator.holds(), Deadline.in(clock, limits.callMillis));
+            locks.acquire(coordinator.holds(), Deadline.in(clock, limits.lockMillis));
             Running mine = begun(coordinator);
             running.put(coordinator.id(), mine);
             left.put(coordinator, mine);
@@ -318,9 +312,13 @@ public final class CoordinatorDriver implements AutoCloseable {
 
     private BsonDocument await(CompletableFuture<BsonDocument> result, Deadline deadline) {
         try {
-            if (!clock.await(result, deadline.atMost(limits.resultMillis).nanosLeft())) {
-                throw MAX_TIME_MS_EXPIRED.because(
-                        "operation exceeded time limit; the DDL operation continues in the background");
+            while (!clock.await(result, deadline.atMost(limits.resultMillis).nanosLeft())) {
+                Optional<String> outage = shards.recentOutage();
+                if (deadline.hasPassed() || outage.isPresent()) {
+                    throw MAX_TIME_MS_EXPIRED.because(
+                            "operation exceeded time limit%s; the DDL operation continues in the background",
+                            outage.map(reason -> ": " + reason).orElse(""));
+                }
             }
             return result.get();
         } catch (ExecutionException e) {
@@ -530,10 +528,15 @@ public final class CoordinatorDriver implements AutoCloseable {
         Pauses pauses = new Pauses();
         while (true) {
             try {
-                return shards.call(shard, command, Deadline.in(clock, limits.callMillis));
+                // A step can build or scan an index. Heartbeats detect a shard that has failed.
+                return shards.call(shard, command, Deadline.never(clock));
             } catch (CommandException e) {
                 LOG.debug("{} did not do {}: {}", shard, command.getFirstKey(), e.getMessage());
-                pauses.orStop(e);
+                if (e.code() == ErrorCode.LOCK_TIMEOUT) {
+                    pauses.pause();
+                } else {
+                    pauses.orStop(e);
+                }
             }
         }
     }

@@ -2,6 +2,7 @@ package io.ostraka.sharding.remote;
 
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.ShardId;
+import java.util.Optional;
 import org.bson.BsonDocument;
 
 /** The shards' primaries, for commands from the config servers and from other shards. */
@@ -14,4 +15,9 @@ public interface ShardCaller {
      * @throws io.ostraka.core.error.CommandException what the shard replied, or 6, 7, 89, 91 if it cannot be reached in time
      */
     BsonDocument call(ShardId shard, BsonDocument command, Deadline deadline);
+
+    /** Describes a shard that could not be reached a moment ago, if there is one. */
+    default Optional<String> recentOutage() {
+        return Optional.empty();
+    }
 }

@@ -3,6 +3,8 @@ package io.ostraka.sharding.remote;
 import static io.ostraka.core.error.ErrorCode.HOST_UNREACHABLE;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
@@ -11,6 +13,7 @@ import io.ostraka.wire.replicaset.ReplicaSetClient;
 import io.ostraka.wire.replicaset.RetryPolicy;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.bson.BsonDocument;
@@ -21,9 +24,15 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ShardClients implements ShardCaller {
 
+    /** Longer than the interval at which a retried call fails. */
+    private static final long OUTAGE_MEMORY_MILLIS = 90_000;
+
+    private record Outage(String description, Deadline forgotten) {}
+
     private final ClusterClient client;
     private final Function<ShardId, List<String>> hosts;
     private final Map<ShardId, ReplicaSetClient> clients = new ConcurrentHashMap<>();
+    private final Map<ShardId, Outage> outages = new ConcurrentHashMap<>();
 
     /** Creates the registry. {@code hosts} throws ShardNotFound for an unknown shard. */
     public ShardClients(ClusterClient client, Function<ShardId, List<String>> hosts) {
@@ -37,7 +46,29 @@ public final class ShardClients implements ShardCaller {
         BsonValue named = body.remove("$db");
         String database = named == null ? "admin" : named.asString().getValue();
         Operation operation = Operation.ofProcess(command.getFirstKey(), database, deadline);
-        return call(shard, database, RawDocument.of(body), operation).toBson();
+        try {
+            BsonDocument reply =
+                    call(shard, database, RawDocument.of(body), operation).toBson();
+            outages.remove(shard);
+            return reply;
+        } catch (CommandException error) {
+            if (error.code().kind() == ErrorCode.Kind.FAILOVER) {
+                outages.put(
+                        shard,
+                        new Outage(
+                                "shard '" + shard + "' is unavailable (" + error.getMessage() + ")",
+                                Deadline.in(deadline.clock(), OUTAGE_MEMORY_MILLIS)));
+            }
+            throw error;
+        }
+    }
+
+    @Override
+    public Optional<String> recentOutage() {
+        return outages.values().stream()
+                .filter(outage -> !outage.forgotten().hasPassed())
+                .map(Outage::description)
+                .findFirst();
     }
 
     /** Runs a command on a shard's primary as part of an operation. */

@@ -68,6 +68,9 @@ final class ReshardStream implements Runnable {
     private final CopyCounts counts = new CopyCounts();
     private final Pause pause;
 
+    /** Has no deadline, because all streams can share one slow link. Heartbeats detect a donor that has failed. */
+    private final Operation fetching;
+
     private BsonDocument progress;
     /** Where the copy of session records is; each stream begins anew, since it may be done twice. */
     private Optional<BsonBinary> sessionsAfter = Optional.empty();
@@ -81,6 +84,7 @@ final class ReshardStream implements Runnable {
     ReshardStream(
             MoverParts parts, ShardClients peers, ReshardReceiveRequest request, int place, ShardId self, Owner owner) {
         pause = new Pause(parts.clock());
+        fetching = Operation.ofProcess("reshardCollection", "admin", Deadline.never(parts.clock()));
         this.parts = parts;
         this.peers = peers;
         this.request = request;
@@ -136,6 +140,7 @@ final class ReshardStream implements Runnable {
 
     void stop() {
         pause.close();
+        fetching.kill(ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because("The resharding stream was stopped"));
     }
 
     @Override
@@ -172,11 +177,8 @@ final class ReshardStream implements Runnable {
     }
 
     private RawDocument ask(BsonDocument body) {
-        Operation operation = Operation.ofProcess(
-                body.getFirstKey(),
-                "admin",
-                Deadline.in(parts.clock(), parts.limits().callMillis()));
-        return peers.call(donor.shard(), "admin", RawDocument.of(body), operation);
+        return peers.call(
+                donor.shard(), "admin", RawDocument.of(body), fetching.task(body.getFirstKey(), fetching.deadline()));
     }
 
     private void sessions() {
@@ -200,8 +202,10 @@ final class ReshardStream implements Runnable {
             next.put("after", reply.get("after"));
         }
         next.put("cloned", reply.get("done"));
-        ReshardWriter.Written written =
-                copies.insertCloned(documents(reply), RawDocument.of(next), parts.operation("reshardCollection"));
+        ReshardWriter.Written written = copies.insertCloned(
+                documents(reply),
+                RawDocument.of(next),
+                parts.operation("reshardCollection").unhurried());
         progress = next;
         counts.page(written, reply.size());
         if (reply.get("busy").asBoolean().getValue() || parts.load().isBusy()) {
@@ -237,8 +241,10 @@ final class ReshardStream implements Runnable {
     }
 
     private ReshardWriter.Written apply(List<ReshardWriter.Copied> changes, BsonDocument next) {
-        ReshardWriter.Written written =
-                copies.apply(changes, RawDocument.of(next), parts.operation("reshardCollection"));
+        ReshardWriter.Written written = copies.apply(
+                changes,
+                RawDocument.of(next),
+                parts.operation("reshardCollection").unhurried());
         progress = next;
         owner.moved(written.shared());
         return written;

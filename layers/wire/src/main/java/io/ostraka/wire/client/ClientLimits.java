@@ -10,7 +10,6 @@ import java.time.Duration;
  * @param exclusivePerPeer further ones at the most, of which each carries one request at a time; 0 for none
  * @param platformReaders connections at once, to all processes, that are read by platform threads; others by virtual ones
  * @param connects within which a connection must stand
- * @param answers within which an answer must come when the operation itself has no deadline
  * @param silence after which a process that has said nothing, and has something to answer, is asked whether it is there
  * @param signOfLife within which it must say so, or its connections are broken
  */
@@ -19,11 +18,11 @@ public record ClientLimits(
         int exclusivePerPeer,
         int platformReaders,
         Duration connects,
-        Duration answers,
+
         Duration silence,
         Duration signOfLife) {
-    public static final ClientLimits DEFAULT = new ClientLimits(
-            2, 16, 64, Duration.ofSeconds(5), Duration.ofHours(1), Duration.ofSeconds(2), Duration.ofSeconds(3));
+    public static final ClientLimits DEFAULT =
+            new ClientLimits(2, 16, 64, Duration.ofSeconds(5), Duration.ofSeconds(2), Duration.ofSeconds(3));
 
     public ClientLimits {
         Check.that(connectionsPerPeer > 0, "two processes need a connection to talk");

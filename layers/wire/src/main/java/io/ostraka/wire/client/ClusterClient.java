@@ -177,7 +177,7 @@ public final class ClusterClient implements AutoCloseable {
         try {
             return exclusive.isPresent()
                     ? exclusive.get().reply()
-                    : among(peer, address, body, sequences, replyDeadline(operation), operation);
+                    : among(peer, address, body, sequences, operation.deadline(), operation);
         } catch (CommandException failed) {
             // The operation's deadline also limits connecting. It must not look like a retryable network error.
             if (failed.code() == NETWORK_TIMEOUT || wasNotSent(failed)) {
@@ -190,10 +190,6 @@ public final class ClusterClient implements AutoCloseable {
     private RawDocument body(String database, RawDocument command, Operation operation) {
         return dressed(
                 database, command, operation.deadline(), operation.client().user());
-    }
-
-    private Deadline replyDeadline(Operation operation) {
-        return operation.deadline().atMost(parts.limits().answers().toMillis());
     }
 
     /**
@@ -210,7 +206,7 @@ public final class ClusterClient implements AutoCloseable {
         if (idle.isEmpty()) {
             return Optional.empty();
         }
-        ExclusiveRequest request = new ExclusiveRequest(peer, idle.get(), replyDeadline(operation), operation);
+        ExclusiveRequest request = new ExclusiveRequest(peer, idle.get(), operation.deadline(), operation);
         request.send(body, sequences);
         return Optional.of(request);
     }

@@ -23,6 +23,7 @@ public final class LossyNetwork implements Network {
 
     private static final long VERY_LATE_NANOS = 2_000_000_000;
     private static final int VERY_LATE_OF = 20;
+    private static final int LARGE_BYTES = 32 << 10;
 
     private final InMemoryNetwork inner = InMemoryNetwork.alone();
     private final Clock clock;
@@ -32,6 +33,7 @@ public final class LossyNetwork implements Network {
 
     private final double delays;
     private volatile boolean whole = true;
+    private volatile long largeReplySeconds;
     private final AtomicLong lost = new AtomicLong();
     private final AtomicLong late = new AtomicLong();
 
@@ -55,6 +57,11 @@ public final class LossyNetwork implements Network {
     /** From now on nothing is lost or late. */
     public void heal() {
         whole = true;
+    }
+
+    /** Makes each large reply arrive gradually over a period. */
+    public void slowLargeReplies(Duration period) {
+        largeReplySeconds = period.toSeconds();
     }
 
     public String summary() {
@@ -91,6 +98,7 @@ public final class LossyNetwork implements Network {
     /** The end of whoever asks. */
     private final class Lossy implements Link {
         private final Link link;
+        private final AtomicLong progress = new AtomicLong();
 
         Lossy(Link link) {
             this.link = link;
@@ -108,7 +116,16 @@ public final class LossyNetwork implements Network {
             if (happens(loses)) {
                 throw lose();
             }
+            for (int second = 0; frame != null && frame.length > LARGE_BYTES && second < largeReplySeconds; second++) {
+                pause(1_000_000_000);
+                progress.incrementAndGet();
+            }
             return frame;
+        }
+
+        @Override
+        public long progress() {
+            return progress.get();
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.replication.ReplicaGroup;
 import io.ostraka.replication.ReplicatedState;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * and nothing else. All members' stores are equal, so one stands for them.
  */
 final class SimulatedGroup implements ReplicaGroup {
+    private static final int LARGE_BYTES = 32 << 10;
+
     private record Proposed(Leadership under, List<byte[]> proposals, CompletableFuture<Fate> fate) {}
 
     private final ReplicatedState state;
@@ -37,6 +40,7 @@ final class SimulatedGroup implements ReplicaGroup {
     private LogPosition position;
     private boolean deciding;
     private boolean closed;
+    private Duration largeWriteDelay = Duration.ZERO;
 
     /** Opens one that leads at once. */
     SimulatedGroup(ReplicatedState state, byte[] noOp, Scheduler world, Random random) {
@@ -137,8 +141,18 @@ final class SimulatedGroup implements ReplicaGroup {
         return proposed.fate;
     }
 
+    void slowLargeWrites(Duration delay) {
+        largeWriteDelay = delay;
+    }
+
     private void decideLater() {
         world.pause(100_000 + random.nextInt(random.nextInt(20) == 0 ? 20_000_000 : 1_000_000));
+        if (largeWriteDelay.isPositive()
+                && waiting.stream()
+                        .flatMap(each -> each.proposals.stream())
+                        .anyMatch(bytes -> bytes.length > LARGE_BYTES)) {
+            world.pause(largeWriteDelay.toNanos());
+        }
         deciding = false;
         decideAll();
     }

@@ -49,8 +49,8 @@ final class World implements AutoCloseable {
             Duration.ofSeconds(1),
             Duration.ofSeconds(8));
 
-    private static final ClientLimits CLIENT = new ClientLimits(
-            2, 0, 0, Duration.ofSeconds(5), Duration.ofHours(1), Duration.ofSeconds(2), Duration.ofSeconds(3));
+    private static final ClientLimits CLIENT =
+            new ClientLimits(2, 0, 0, Duration.ofSeconds(5), Duration.ofSeconds(2), Duration.ofSeconds(3));
 
     private final Scheduler scheduler;
     private final Story story;
@@ -122,6 +122,15 @@ final class World implements AutoCloseable {
                 index,
                 RouterProcess.start(
                         settings(members.size() + 1 + index), members.getFirst().connectionString()));
+    }
+
+    /** Delays the commit of each large write on a shard. */
+    void slowLargeWrites(int shard, Duration delay) {
+        groups.get(1 + shard).slowLargeWrites(delay);
+    }
+
+    void stepDown(int shard, Duration election) {
+        groups.get(1 + shard).depose(election.toNanos());
     }
 
     int preparedTransactions() {

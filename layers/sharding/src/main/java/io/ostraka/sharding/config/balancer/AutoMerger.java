@@ -29,6 +29,9 @@ import org.bson.BsonDocument;
 public final class AutoMerger implements AutoCloseable {
     /** Chunks whose sizes are asked for at once. */
     private static final int ASKED = 1_000;
+
+    /** A shard scans the index entries of this many full chunks well within the timeout. */
+    private static final int CHUNKS_PER_REQUEST = 25;
     /** How long a shard may take to say how much is in them. */
     private static final long SIZES_MILLIS = 300_000;
 
@@ -114,8 +117,8 @@ public final class AutoMerger implements AutoCloseable {
         Map<ShardId, List<ChunkRow>> byShard = chunks.stream().collect(Collectors.groupingBy(ChunkRow::shard));
         Map<ChunkRow, Long> all = new HashMap<>();
         byShard.forEach((shard, its) -> {
-            for (int from = 0; from < its.size(); from += ASKED) {
-                List<ChunkRow> asked = its.subList(from, Math.min(its.size(), from + ASKED));
+            for (int from = 0; from < its.size(); from += CHUNKS_PER_REQUEST) {
+                List<ChunkRow> asked = its.subList(from, Math.min(its.size(), from + CHUNKS_PER_REQUEST));
                 BsonArray sizes = sizes(row, shard, asked);
                 for (int i = 0; i < asked.size(); i++) {
                     all.put(asked.get(i), sizes.get(i).asInt64().getValue());

@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
@@ -44,6 +45,8 @@ import org.bson.BsonValue;
 public final class ChunkMigrations {
     /** How long a shard may take to say how many bytes it holds. */
     private static final long SIZES_MILLIS = 30_000;
+
+    private static final long OUTAGE_CHECK_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private final ConfigServices services;
     private final Zones zones;
@@ -95,19 +98,14 @@ public final class ChunkMigrations {
         // aborted.
         for (MovePlan same : services.plans().of(namespace)) {
             if (same.min().equals(min) && same.max().equals(max) && same.to().equals(to)) {
-                var _ = operation.await(services.moves().run(same));
+                var _ = await(same, operation);
             }
         }
         Optional<MovePlan> plan = services.plans().open(namespace, min, max, to, waitForDelete);
         if (plan.isEmpty()) {
             return;
         }
-        CompletableFuture<MigrationRunner.Outcome> running = services.moves().run(plan.get());
-        MigrationRunner.Outcome outcome = operation.await(
-                running,
-                operation.deadline().nanosLeft(),
-                () -> MAX_TIME_MS_EXPIRED.because(
-                        "operation exceeded time limit; the migration continues in the background"));
+        MigrationRunner.Outcome outcome = await(plan.get(), operation);
         if (outcome.decision() == Decision.ABORTED) {
             throw OPERATION_FAILED.because(
                     "The migration of %s from '%s' to '%s' was aborted: %s",
@@ -115,7 +113,19 @@ public final class ChunkMigrations {
         }
     }
 
-    /** The same, but waits for moves that keep the donor or the recipient busy instead of failing. */
+    private MigrationRunner.Outcome await(MovePlan plan, Operation operation) {
+        CompletableFuture<MigrationRunner.Outcome> running = services.moves().run(plan);
+        while (!operation.waitFor(running, OUTAGE_CHECK_NANOS)) {
+            Optional<String> outage = services.shards().recentOutage();
+            if (outage.isPresent()) {
+                throw MAX_TIME_MS_EXPIRED.because(
+                        "operation exceeded time limit: %s; the migration continues in the background", outage.get());
+            }
+        }
+        return operation.await(running);
+    }
+
+    /** Like {@link #move}, but waits for moves that keep the donor or the recipient busy instead of failing. */
     public void moveWhenFree(
             Namespace namespace,
             BsonDocument min,
@@ -134,8 +144,7 @@ public final class ChunkMigrations {
                     throw e;
                 }
                 for (MovePlan other : others) {
-                    MigrationRunner.Outcome unused =
-                            operation.await(services.moves().run(other));
+                    MigrationRunner.Outcome unused = await(other, operation);
                 }
             }
         }

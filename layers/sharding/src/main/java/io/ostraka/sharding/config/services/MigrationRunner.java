@@ -35,10 +35,7 @@ public final class MigrationRunner implements AutoCloseable {
     /** How a plan ended. */
     public record Outcome(Decision decision, String reason) {}
 
-    /** How long one attempt may take, and the pause before the next. */
-    public record Limits(long attemptMillis, long pauseMillis) {
-        public static final Limits DEFAULT = new Limits(3_600_000, 200);
-    }
+    private static final long RETRY_PAUSE_MILLIS = 200;
 
     private static final Logger LOG = LoggerFactory.getLogger(MigrationRunner.class);
 
@@ -46,20 +43,17 @@ public final class MigrationRunner implements AutoCloseable {
     private final MovePlans plans;
     private final ShardCaller shards;
     private final Clock clock;
-    private final Limits limits;
     private final Executor threads;
     private final Map<UUID, CompletableFuture<Outcome>> running = new ConcurrentHashMap<>();
     private final Map<ShardId, String> waits = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     /** @param threads makes a virtual thread a task, or throws a {@link CommandException} when this process leads no more */
-    public MigrationRunner(
-            ClusterCatalog catalog, MovePlans plans, ShardCaller shards, Clock clock, Limits limits, Executor threads) {
+    public MigrationRunner(ClusterCatalog catalog, MovePlans plans, ShardCaller shards, Clock clock, Executor threads) {
         this.catalog = catalog;
         this.plans = plans;
         this.shards = shards;
         this.clock = clock;
-        this.limits = limits;
         this.threads = threads;
     }
 
@@ -143,7 +137,7 @@ public final class MigrationRunner implements AutoCloseable {
         String reason = "";
         BsonDocument details = new BsonDocument();
         try {
-            BsonDocument reply = shards.call(plan.from(), command, Deadline.in(clock, limits.attemptMillis));
+            BsonDocument reply = shards.call(plan.from(), command, Deadline.never(clock));
             reason = reply.getString("reason", new BsonString("")).getValue();
             details.putAll(reply.getDocument("steps", new BsonDocument()));
         } catch (CommandException e) {
@@ -156,7 +150,7 @@ public final class MigrationRunner implements AutoCloseable {
         }
         Decision decision = plans.settle(plan.id(), "the donor stopped without committing or aborting");
         if (decision == Decision.ABORTED) {
-            shards.call(plan.to(), new AbortReceiveRequest(plan).toBson(), Deadline.in(clock, limits.attemptMillis));
+            shards.call(plan.to(), new AbortReceiveRequest(plan).toBson(), Deadline.never(clock));
         }
         if (decision == Decision.ABORTED) {
             reason = plans.reason(plan.id()).orElse(reason);
@@ -168,7 +162,7 @@ public final class MigrationRunner implements AutoCloseable {
 
     private void pause() {
         try {
-            if (clock.await(closed, TimeUnit.MILLISECONDS.toNanos(limits.pauseMillis))) {
+            if (clock.await(closed, TimeUnit.MILLISECONDS.toNanos(RETRY_PAUSE_MILLIS))) {
                 throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
                         "The config server primary stepped down. The new primary will resume the operation.");
             }

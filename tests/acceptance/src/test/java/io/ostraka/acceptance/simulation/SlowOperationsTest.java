@@ -1,0 +1,222 @@
+package io.ostraka.acceptance.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ostraka.acceptance.faults.LossyNetwork;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.storage.StorageLimits;
+import io.ostraka.storage.StorageResources;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** In simulated time, an operation that is making progress completes, and one that cannot ends with a reason. */
+class SlowOperationsTest {
+    private static final long SEED = 1;
+    private static final String LARGE = "x".repeat(70_000);
+    private static final String SESSION =
+            "lsid: {id: UUID('00000000-0000-4000-8000-000000000001')}, txnNumber: NumberLong(1)";
+    private static final Duration OVER_AN_HOUR = Duration.ofMinutes(62);
+
+    private final Scheduler scheduler = new Scheduler(SEED);
+    private final LossyNetwork network = new LossyNetwork(scheduler, SEED, 0, 0);
+    private World world;
+    private Client client;
+    private Duration patience = Duration.ofMinutes(10);
+
+    @Test
+    void transactionCommitsAfterSlowPrepare() throws Exception {
+        simulate(() -> {
+            writeInTransaction(1, 101);
+            world.slowLargeWrites(1, Duration.ofSeconds(45));
+            scheduler.pause(Duration.ofSeconds(30).toNanos());
+            commit();
+            assertThat(count("c", "{}")).isEqualTo(2);
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void prepareBeyondTheLifetimeAbortsAndNamesTheParameter() throws Exception {
+        simulate(() -> {
+            writeInTransaction(1, 101);
+            world.slowLargeWrites(1, Duration.ofSeconds(70));
+            assertThatThrownBy(this::commit).hasMessageContaining("transactionLifetimeLimitSeconds");
+            scheduler.pause(Duration.ofMinutes(3).toNanos());
+            assertThat(world.preparedTransactions()).isZero();
+            assertThat(count("c", "{}")).isZero();
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void routerReportsThatAReadTimedOutOnAPreparedTransaction() throws Exception {
+        simulate(() -> {
+            writeInTransaction(1, 101);
+            world.slowLargeWrites(0, Duration.ofMinutes(3));
+            World.together(List.of(this::commit, () -> {
+                scheduler.pause(Duration.ofSeconds(2).toNanos());
+                BsonTimestamp afterPrepare =
+                        run("d", "{insert: 'c', documents: [{k: 200}]}").getTimestamp("operationTime");
+                String concern = new BsonDocument("afterClusterTime", afterPrepare).toJson();
+                assertThatThrownBy(() -> run("d", "{find: 'c', filter: {k: 101}, readConcern: " + concern + "}"))
+                        .isInstanceOfSatisfying(
+                                CommandException.class,
+                                error -> assertThat(error.code()).isEqualTo(ErrorCode.EXCEEDED_TIME_LIMIT));
+            }));
+        });
+    }
+
+    @Test
+    void shardKeyUpdateMovesALargeDocument() throws Exception {
+        simulate(() -> {
+            insert("c", 1, "x".repeat(4_000_000));
+            network.slowLargeReplies(Duration.ofSeconds(8));
+            world.slowLargeWrites(1, Duration.ofSeconds(8));
+            run("d", "{update: 'c', updates: [{q: {k: 0}, u: {$set: {k: 101}}}], " + SESSION + "}");
+            assertThat(count("c", "{k: 101}")).isEqualTo(1);
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void shardingWaitsForASlowIndexBuild() throws Exception {
+        simulate(() -> {
+            insert("plain", 10_000, "");
+            world.slowLargeWrites(0, Duration.ofSeconds(70));
+            run("admin", "{setShardKey: 'd.plain', key: {country: 1, _id: 1}, default: {country: 'ZZ'}}");
+            assertThat(run("d", "{listIndexes: 'plain'}").toJson()).contains("placement_");
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void reshardingWaitsForSlowBatches() throws Exception {
+        simulate(() -> {
+            insert("c", 10, LARGE);
+            network.slowLargeReplies(Duration.ofSeconds(40));
+            world.slowLargeWrites(1, Duration.ofSeconds(40));
+            run("admin", "{reshardCollection: 'd.c', key: {_id: 'hashed'}, numInitialChunks: 2}");
+            assertThat(count("c", "{}")).isEqualTo(10);
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void changeStreamWaitsForASlowBatch() throws Exception {
+        simulate(() -> {
+            long cursor = run("d", "{aggregate: 'c', pipeline: [{$changeStream: {}}], cursor: {}}")
+                    .getDocument("cursor")
+                    .getInt64("id")
+                    .getValue();
+            network.slowLargeReplies(Duration.ofSeconds(40));
+            insert("c", 1, LARGE);
+            assertThat(run("d", "{getMore: NumberLong('" + cursor + "'), collection: 'c', maxTimeMS: 200000}")
+                            .getDocument("cursor")
+                            .getArray("nextBatch"))
+                    .hasSize(1);
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void indexBuildTakesOverAnHour() throws Exception {
+        simulate(() -> {
+            insert("c", 100, "x".repeat(900));
+            patience = Duration.ofHours(2);
+            world.slowLargeWrites(0, OVER_AN_HOUR);
+            run("d", "{createIndexes: 'c', indexes: [{key: {k: 1, text: 1}, name: 'slow'}]}");
+            assertThat(Duration.ofNanos(scheduler.nanos())).isGreaterThan(OVER_AN_HOUR);
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void movePrimaryTakesOverAnHour() throws Exception {
+        simulate(() -> {
+            insert("plain", 600, LARGE);
+            patience = Duration.ofHours(3);
+            network.slowLargeReplies(Duration.ofSeconds(14));
+            run("admin", "{movePrimary: 'd', to: 'shard1'}");
+            assertThat(Duration.ofNanos(scheduler.nanos())).isGreaterThan(OVER_AN_HOUR);
+            assertThat(count("plain", "{}")).isEqualTo(600);
+        });
+    }
+
+    @Test
+    @Tag("long")
+    void ddlReportsAnUnavailableShard() throws Exception {
+        simulate(() -> {
+            patience = Duration.ofHours(2);
+            World.together(List.of(
+                    () -> world.stepDown(1, OVER_AN_HOUR),
+                    () -> assertThatThrownBy(() -> run("d", "{drop: 'c'}"))
+                            .hasMessageContainingAll("shard1", "continues in the background")));
+        });
+    }
+
+    /** Runs a scenario in which shard0 owns the keys of {@code d.c} below 100, and shard1 the others. */
+    private void simulate(Runnable scenario) throws Exception {
+        try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
+                WorldFolder folder = new WorldFolder()) {
+            scheduler.run(() -> {
+                try (World started =
+                        new World(scheduler, new Random(SEED), network, folder.path(), resources, Mutant.NONE, 2)) {
+                    world = started;
+                    client = world.client();
+                    run("admin", "{enableSharding: 'd', primaryShard: 'shard0'}");
+                    run("admin", "{shardCollection: 'd.c', key: {k: 1}}");
+                    run("admin", "{split: 'd.c', middle: {k: 100}}");
+                    run("admin", "{moveChunk: 'd.c', find: {k: 100}, to: 'shard1'}");
+                    scenario.run();
+                }
+            });
+        }
+    }
+
+    private BsonDocument run(String database, String command) {
+        BsonDocument reply = client.once(database, BsonDocument.parse(command), patience.toMillis());
+        assertThat(reply).doesNotContainKey("writeErrors");
+        return reply;
+    }
+
+    private void insert(String collection, int count, String text) {
+        BsonArray batch = new BsonArray();
+        for (int key = 0; key < count; key++) {
+            batch.add(new BsonDocument("k", new BsonInt32(key)).append("text", new BsonString(text)));
+            if (batch.size() == 100 || key == count - 1) {
+                var _ = client.once(
+                        "d", new BsonDocument("insert", new BsonString(collection)).append("documents", batch));
+                batch.clear();
+            }
+        }
+    }
+
+    private int count(String collection, String filter) {
+        return run("d", "{count: '" + collection + "', query: " + filter + "}")
+                .getNumber("n")
+                .intValue();
+    }
+
+    private void writeInTransaction(int... keys) {
+        for (int key : keys) {
+            run(
+                    "d",
+                    "{insert: 'c', documents: [{k: " + key + ", text: '" + LARGE + "'}], autocommit: false, "
+                            + (key == keys[0] ? "startTransaction: true, " : "") + SESSION + "}");
+        }
+    }
+
+    private void commit() {
+        run("admin", "{commitTransaction: 1, autocommit: false, " + SESSION + "}");
+    }
+}
