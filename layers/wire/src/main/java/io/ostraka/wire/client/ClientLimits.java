@@ -18,7 +18,6 @@ public record ClientLimits(
         int exclusivePerPeer,
         int platformReaders,
         Duration connects,
-
         Duration silence,
         Duration signOfLife) {
     public static final ClientLimits DEFAULT =
