@@ -10,6 +10,7 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.raft.RaftGroup;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -27,6 +28,7 @@ public final class HandOver {
     private static final long HEIR_MILLIS = 1_000;
 
     private static final long LEAVES_MILLIS = 3_000;
+    private static final long ELECTION_MILLIS = 10_000;
 
     private final ReplicaSet set;
 
@@ -104,9 +106,17 @@ public final class HandOver {
         if (raft.isFrozen() || set.self().filter(SetConfig.Member::isElectable).isEmpty()) {
             throw electionFailed("this member is frozen or has priority 0");
         }
-        String primary = set.primary().orElseThrow(() -> electionFailed("there is no primary to take over from"));
-        var _ = set.calls()
-                .ask(primary, new MemberRequests.HandOverRequest(set.parts().self()).toBson(), operation);
+        Optional<String> primary = findPrimary(operation);
+        if (primary.isEmpty()) {
+            primary = elect(raft, operation);
+        }
+        if (primary.isPresent()) {
+            var _ = set.calls()
+                    .ask(
+                            primary.get(),
+                            new MemberRequests.HandOverRequest(set.parts().self()).toBson(),
+                            operation);
+        }
         Deadline deadline = Deadline.in(set.parts().clock(), ReplicaSet.ASKS_MILLIS);
         while (set.group().leadership().isEmpty()) {
             if (deadline.hasPassed()) {
@@ -114,6 +124,52 @@ public final class HandOver {
             }
             operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
         }
+    }
+
+    /** Returns another member that is primary. Throws if there is none and an election could not succeed. */
+    private Optional<String> findPrimary(Operation operation) {
+        KnownSet known = set.known().orElseThrow(ReplicaSet::notInitialized);
+        String last = set.primary().orElse("");
+        List<SetConfig.Member> voters = known.config().members().stream()
+                .filter(member ->
+                        member.votes() && !set.parts().self().equals(known.ids().get(member.id())))
+                .sorted(Comparator.comparing(member -> !member.host().equals(last)))
+                .toList();
+        int reachable = 1;
+        for (SetConfig.Member member : voters) {
+            Optional<MemberProbe> found = set.probe(member, operation);
+            if (found.isPresent() && found.get().state() == MemberState.PRIMARY) {
+                return Optional.of(found.get().host());
+            }
+            reachable += found.isPresent() ? 1 : 0;
+        }
+        if (reachable < known.config().majority()) {
+            throw electionFailed("a majority of the members is unreachable");
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the winner if it is another member, as one with a longer log or a higher priority can be. */
+    private Optional<String> elect(RaftGroup raft, Operation operation) {
+        try {
+            raft.control().startElection();
+        } catch (IOException e) {
+            throw electionFailed(e.getMessage());
+        }
+        Deadline deadline = Deadline.in(set.parts().clock(), ELECTION_MILLIS);
+        while (set.group().leadership().isEmpty()) {
+            if (deadline.hasPassed()) {
+                throw electionFailed("no member received a majority of the votes");
+            }
+            operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
+            Optional<String> winner = set.primary()
+                    .filter(_ -> set.group().leadership().isEmpty())
+                    .flatMap(_ -> findPrimary(operation));
+            if (winner.isPresent()) {
+                return winner;
+            }
+        }
+        return Optional.empty();
     }
 
     /** Hands over to a member that has requested it. */
@@ -159,7 +215,9 @@ public final class HandOver {
                     .filter(SetConfig.Member::isElectable)
                     .filter(member -> !set.parts().self().equals(known.ids().get(member.id())))
                     .flatMap(member -> set
-                            .about(member, operation)
+                            .probe(member, operation)
+                            .map(MemberProbe::status)
+                            .filter(about -> about.getBoolean("settled").getValue())
                             .filter(about -> !about.getBoolean("frozen").getValue())
                             .map(about -> new Candidate(
                                     known.ids().get(member.id()),

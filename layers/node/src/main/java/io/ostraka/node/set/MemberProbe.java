@@ -68,6 +68,7 @@ record MemberProbe(String host, BsonDocument status) {
                         MemberDisks.FULL_FIELD,
                         BsonBoolean.valueOf(parts.reserve().wasReached()))
                 .append(SetIdentity.PROCESS_FIELD, set.identity().process())
+                .append(SupersededGroups.FIELD, set.superseded().all())
                 .append("uptime", new BsonInt64(set.uptimeSeconds()))
                 .append("ts", time)
                 .append("t", new BsonInt64(parts.views().term()))

@@ -2,7 +2,6 @@ package io.ostraka.node.set;
 
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.replication.raft.RaftGroup;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +23,8 @@ final class MemberReplacement {
 
     /** Returns the configuration with the new IDs, if there are any. */
     static Optional<KnownSet> find(ReplicaSet set, KnownSet known, Operation operation) {
-        Map<UUID, Long> silence = set.raft().map(RaftGroup::silence).orElse(Map.of());
+        Map<UUID, Long> silence =
+                set.raft().map(raft -> raft.control().silence()).orElse(Map.of());
         Map<Integer, UUID> ids = new HashMap<>(known.ids());
         known.ids().forEach((number, id) -> {
             if (!id.equals(set.parts().self()) && silence.getOrDefault(id, Long.MAX_VALUE) >= MIN_SILENCE_MILLIS) {

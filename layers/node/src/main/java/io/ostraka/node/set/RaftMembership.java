@@ -14,10 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
@@ -25,10 +28,14 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class RaftMembership {
     private static final long JOIN_MILLIS = 60_000;
+    private static final long MAX_SYNC_SILENCE_MILLIS = 30_000;
     private static final int PRIORITY_SCALE = 1000;
 
     private final ReplicaSet set;
     private final ReentrantLock following = new ReentrantLock();
+
+    /** The commands that are waiting for the lock. An initial sync pauses for them. */
+    private final AtomicInteger waiting = new AtomicInteger();
 
     RaftMembership(ReplicaSet set) {
         this.set = set;
@@ -36,13 +43,56 @@ final class RaftMembership {
 
     /** Changes one member at a time, and returns when all have caught up. */
     void follow(Operation operation) {
-        // A reconfiguration and the primary's own task would both add the same member.
-        awaitTurn(following, operation);
+        follow(Set.of(), operation);
+    }
+
+    /** Follows a reconfiguration, without waiting for the initial sync of members that were configured before it. */
+    void followChange(KnownSet before, KnownSet after, Operation operation) {
+        // A removal waits for the missing voters, or the remaining ones might not be a majority.
+        boolean removes = !after.ids().values().containsAll(before.ids().values());
+        Set<UUID> skipped = before.ids().values().stream()
+                .filter(id -> after.member(id)
+                        .filter(member -> !removes || !member.votes())
+                        .isPresent())
+                .collect(Collectors.toSet());
+        lockBeforeInitialSync(operation);
         try {
-            followAlone(operation);
+            if (followAlone(skipped, operation)) {
+                return;
+            }
         } finally {
             following.unlock();
         }
+        follow(skipped, operation);
+    }
+
+    private void follow(Set<UUID> skipped, Operation operation) {
+        while (true) {
+            // A reconfiguration and the primary's own task would both add the same member.
+            awaitTurn(following, operation);
+            try {
+                if (followAlone(skipped, operation)) {
+                    return;
+                }
+            } finally {
+                following.unlock();
+            }
+            operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
+        }
+    }
+
+    private void lockBeforeInitialSync(Operation operation) {
+        waiting.incrementAndGet();
+        try {
+            awaitTurn(following, operation);
+        } finally {
+            waiting.decrementAndGet();
+        }
+    }
+
+    /** While Ratis adds a member, it makes no other change, does not hand over, and does not notice the loss of its majority. */
+    private boolean mustPause(RaftGroup raft) {
+        return waiting.get() > 0 || !raft.control().reachesMajority();
     }
 
     static void awaitTurn(ReentrantLock lock, Operation operation) {
@@ -51,21 +101,51 @@ final class RaftMembership {
         }
     }
 
-    private void followAlone(Operation operation) {
+    /** Returns false if it has paused and must be called again. */
+    private boolean followAlone(Set<UUID> skipped, Operation operation) {
         Optional<RaftGroup> raft = set.raft();
         while (raft.isPresent() && set.group().leadership().isPresent()) {
+            if (mustPause(raft.get())) {
+                return false;
+            }
             KnownSet known = set.known().orElseThrow(ReplicaSet::notInitialized);
             List<RaftMember> before = present(raft.get(), known);
-            List<RaftMember> next = nextStep(raft.get(), before, known, operation);
+            List<RaftMember> next = nextStep(raft.get(), before, known, skipped, operation);
             if (next.equals(before)) {
-                return;
+                break;
             }
-            awaitChange(raft.get().setMembers(next), operation);
-            for (RaftMember member : next) {
-                if (before.stream().noneMatch(there -> there.id().equals(member.id()))) {
-                    awaitSettled(known, member, operation);
+            CompletableFuture<Void> change = raft.get().setMembers(next);
+            boolean adds = next.size() > before.size();
+            if (adds && !awaitInitialSync(raft.get(), change, next.getLast(), operation)) {
+                return false;
+            }
+            awaitChange(change, operation);
+            if (adds) {
+                awaitSettled(known, next.getLast(), operation);
+            }
+        }
+        return true;
+    }
+
+    /** Returns false if it has paused the sync. The new member keeps the files that it has received. */
+    private boolean awaitInitialSync(
+            RaftGroup raft, CompletableFuture<Void> change, RaftMember added, Operation operation) {
+        var control = raft.control();
+        try {
+            while (!change.isDone()) {
+                if (mustPause(raft) && control.interruptInitialSync()) {
+                    return false;
                 }
+                // Ratis checks its own timeout only while there are no writes.
+                if (control.silence().getOrDefault(added.id(), 0L) > MAX_SYNC_SILENCE_MILLIS) {
+                    throw notYet(added.address() + " stopped replying during initial sync");
+                }
+                operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
             }
+            return true;
+        } catch (CommandException e) {
+            var _ = control.interruptInitialSync(); // The primary's own task resumes it.
+            throw e;
         }
     }
 
@@ -92,7 +172,8 @@ final class RaftMembership {
                 .toList();
     }
 
-    private List<RaftMember> nextStep(RaftGroup raft, List<RaftMember> present, KnownSet known, Operation operation) {
+    private List<RaftMember> nextStep(
+            RaftGroup raft, List<RaftMember> present, KnownSet known, Set<UUID> skipped, Operation operation) {
         List<RaftMember> next = new ArrayList<>(present);
         for (int i = 0; i < next.size(); i++) {
             RaftMember member = next.get(i);
@@ -109,9 +190,14 @@ final class RaftMembership {
             return next;
         }
         CommandException unreachable = null;
+        boolean lacksVoter = false;
         for (SetConfig.Member member : known.config().members()) {
             UUID id = Objects.requireNonNull(known.ids().get(member.id()));
             if (present.stream().noneMatch(there -> there.id().equals(id))) {
+                lacksVoter |= member.votes();
+                if (skipped.contains(id)) {
+                    continue;
+                }
                 RaftMember added = raftMember(id, member);
                 next.add(added);
                 Optional<BsonDocument> listenTo =
@@ -126,14 +212,14 @@ final class RaftMembership {
                 }
             }
         }
-        if (unreachable != null) {
-            throw unreachable;
-        }
         for (RaftMember member : present) {
-            if (known.member(member.id()).isEmpty()) {
+            if (!lacksVoter && known.member(member.id()).isEmpty()) {
                 next.remove(member);
                 return next;
             }
+        }
+        if (unreachable != null) {
+            throw unreachable;
         }
         return next;
     }
@@ -144,7 +230,7 @@ final class RaftMembership {
         int own = known.member(set.parts().self())
                 .map(self -> Math.max(1, raftMember(id, self).priority()))
                 .orElse(1);
-        boolean answers = raft.silence().getOrDefault(id, Long.MAX_VALUE) < ReplicaSet.ASKS_MILLIS;
+        boolean answers = raft.control().silence().getOrDefault(id, Long.MAX_VALUE) < ReplicaSet.ASKS_MILLIS;
         if (member.priority() <= own || !answers) {
             return member;
         }
@@ -156,23 +242,32 @@ final class RaftMembership {
 
     /** Transfers leadership, or throws CompletionException. Ratis needs the successor to have the highest priority, so the others are lowered until the next primary restores them. */
     void transfer(RaftGroup raft, Optional<UUID> successor, Operation operation) {
-        List<RaftMember> members = raft.members();
-        int most = members.stream()
-                .filter(member -> member.priority() > 0)
-                .filter(member -> successor.isEmpty() || successor.get().equals(member.id()))
-                .mapToInt(RaftMember::priority)
-                .min()
-                .orElse(1);
-        if (members.stream().allMatch(member -> member.priority() <= most)) {
+        if (successor.isEmpty()
+                && raft.members().stream()
+                                .mapToInt(RaftMember::priority)
+                                .filter(priority -> priority > 0)
+                                .distinct()
+                                .count()
+                        == 1) {
+            // A forced step-down does not wait for a membership change, which may be unable to commit.
             await(raft.transfer(successor, ReplicaSet.ASKS_MILLIS), operation);
             return;
         }
-        awaitTurn(following, operation); // Otherwise follow() would raise them again.
+        lockBeforeInitialSync(operation);
         try {
-            List<RaftMember> lowered = raft.members().stream()
+            List<RaftMember> members = raft.members();
+            int most = members.stream()
+                    .filter(member -> member.priority() > 0)
+                    .filter(member -> successor.isEmpty() || successor.get().equals(member.id()))
+                    .mapToInt(RaftMember::priority)
+                    .min()
+                    .orElse(1);
+            List<RaftMember> lowered = members.stream()
                     .map(member -> member.withPriority(Math.min(member.priority(), most)))
                     .toList();
-            await(raft.setMembers(lowered), operation); // Not chained: Ratis completes this under its lock.
+            if (!lowered.equals(members)) {
+                await(raft.setMembers(lowered), operation); // Not chained: Ratis completes this under its lock.
+            }
             await(raft.transfer(successor, ReplicaSet.ASKS_MILLIS), operation);
         } finally {
             following.unlock();

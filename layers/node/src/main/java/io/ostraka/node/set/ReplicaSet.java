@@ -436,7 +436,10 @@ public final class ReplicaSet {
     /** Follows the stored configuration. Called about once a second, unless files are locked. */
     public void runMaintenance() {
         calls.lookUp();
-        known().filter(_ -> !standalone.isMaintenance()).ifPresent(known -> damaged.remember(known, state()));
+        known().filter(_ -> !standalone.isMaintenance()).ifPresent(known -> {
+            damaged.remember(known, state());
+            superseded.poll(known);
+        });
     }
 
     /**
@@ -465,6 +468,14 @@ public final class ReplicaSet {
             operation.checkAlive();
             return Optional.empty();
         }
+    }
+
+    /** Returns the status of a member, unless it is unreachable or another process has its address. */
+    Optional<MemberProbe> probe(SetConfig.Member member, Operation operation) {
+        return about(member, operation)
+                .filter(about -> whyNotTheSame(member, about).isEmpty())
+                .map(about -> new MemberProbe(addressOf(member), about))
+                .filter(found -> found.isInGroupOf(this));
     }
 
     /** Why who answers at a member's address is not that member, and what to do; empty if it is. */
@@ -532,7 +543,8 @@ public final class ReplicaSet {
     }
 
     private boolean hasApplied(SetConfig.Member member, long time, Operation operation) {
-        return about(member, operation)
+        return probe(member, operation)
+                .map(MemberProbe::status)
                 .map(about -> Long.compareUnsigned(about.getTimestamp("ts").getValue(), time) >= 0)
                 .orElse(false);
     }

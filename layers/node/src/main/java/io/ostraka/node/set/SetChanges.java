@@ -266,9 +266,9 @@ public final class SetChanges {
     }
 
     private void replace(SetConfig present, SetConfig wanted, Operation operation) {
-        Map<Integer, UUID> before = new HashMap<>(set.known()
-                .orElseGet(() -> KnownSet.alone(present, set.parts().self()))
-                .ids());
+        KnownSet previous =
+                set.known().orElseGet(() -> KnownSet.alone(present, set.parts().self()));
+        Map<Integer, UUID> before = new HashMap<>(previous.ids());
         before.keySet().removeIf(id -> !sameHost(present, wanted, id));
         KnownSet next = identify(wanted, before, operation);
         if (next.member(set.parts().self()).isEmpty()) {
@@ -292,7 +292,7 @@ public final class SetChanges {
         SetConfig changed = wanted.with(wanted.version(), set.term())
                 .withSetId(set.config().flatMap(SetConfig::setId).orElseGet(this::newSetId));
         store(new KnownSet(changed, next.ids()), operation);
-        membership.follow(operation);
+        membership.followChange(previous, next, operation);
     }
 
     private ObjectId newSetId() {

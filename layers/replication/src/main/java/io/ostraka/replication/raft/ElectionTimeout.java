@@ -1,7 +1,9 @@
 package io.ostraka.replication.raft;
 
 import io.ostraka.core.time.Clock;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.NullMarked;
@@ -80,6 +82,13 @@ final class ElectionTimeout {
     long requestMillis(RaftPeerId member) {
         LinkDelay link = followers.get(member);
         return times.request() + (link == null ? 0 : Math.min(link.toleranceMillis(), MAX_ADAPTIVE_MILLIS));
+    }
+
+    /** Returns the milliseconds since each follower's last reply. Ratis's own figure omits the extended timeout. */
+    Map<UUID, Long> silence() {
+        Map<UUID, Long> silence = new HashMap<>();
+        followers.forEach((id, link) -> silence.put(RaftMember.idOf(id), link.silenceMillis(clock.nanos())));
+        return silence;
     }
 
     /** Returns the round trip to the most distant follower. */

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
-/** The delays of the latest heartbeats to one follower. Thread-safe. */
+/** The delays of the latest heartbeats to one follower, and the time of its last reply. Thread-safe. */
 @NullMarked
 final class LinkDelay {
     private static final int SAMPLES = 64;
@@ -18,6 +18,15 @@ final class LinkDelay {
     private long count;
     private volatile long roundTripNanos;
     private volatile long peakNanos;
+    private volatile long repliedNanos;
+
+    void replied(long nanos) {
+        repliedNanos = nanos;
+    }
+
+    long silenceMillis(long nowNanos) {
+        return TimeUnit.NANOSECONDS.toMillis(nowNanos - repliedNanos);
+    }
 
     synchronized void add(long nanos) {
         samples[(int) (count++ % SAMPLES)] = nanos;

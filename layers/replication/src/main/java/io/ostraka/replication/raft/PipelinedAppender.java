@@ -43,7 +43,6 @@ final class PipelinedAppender implements LogAppender {
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Semaphore work = new Semaphore(0);
     private volatile @Nullable FollowerChannel channel;
-    private volatile long repliedNanos;
     private volatile boolean progressing;
     private volatile boolean refused;
 
@@ -51,7 +50,7 @@ final class PipelinedAppender implements LogAppender {
         this.requests = requests;
         this.context = context;
         follower = requests.getFollower();
-        repliedNanos = context.clock().nanos();
+        delay.replied(context.clock().nanos());
     }
 
     @Override
@@ -183,7 +182,7 @@ final class PipelinedAppender implements LogAppender {
 
     private void replied() {
         refused = false;
-        repliedNanos = context.clock().nanos();
+        delay.replied(context.clock().nanos());
         follower.updateLastRpcResponseTime();
     }
 
@@ -196,7 +195,7 @@ final class PipelinedAppender implements LogAppender {
         long grace = refused && context.election().isAdaptive()
                 ? 0
                 : context.election().millis(delay) - context.times().electionMin();
-        if (TimeUnit.NANOSECONDS.toMillis(context.clock().nanos() - repliedNanos) < grace) {
+        if (delay.silenceMillis(context.clock().nanos()) < grace) {
             follower.updateLastRpcResponseTime();
         }
         return follower;

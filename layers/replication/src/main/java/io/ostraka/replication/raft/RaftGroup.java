@@ -579,18 +579,8 @@ public final class RaftGroup implements ReplicaGroup {
         return state.isClosingOrClosed() || state == LifeCycle.State.EXCEPTION;
     }
 
-    /** How many milliseconds ago each other member answered last; on the leader only, else empty. */
-    public java.util.Map<UUID, Long> silence() {
-        java.util.Map<UUID, Long> silence = new java.util.HashMap<>();
-        var role = info().getRoleInfoProto();
-        if (role.hasLeaderInfo()) {
-            role.getLeaderInfo()
-                    .getFollowerInfoList()
-                    .forEach(follower -> silence.put(
-                            UUID.fromString(follower.getId().getId().toStringUtf8()),
-                            follower.getLastRpcElapsedTimeMs()));
-        }
-        return silence;
+    public RaftControl control() {
+        return new RaftControl(division(), election, requests);
     }
 
     /**

@@ -139,7 +139,7 @@ final class RaftRequestHandler {
         return context.incoming().resume(request.getSnapshotChunk());
     }
 
-    private StartLeaderElectionReplyProto elect(StartLeaderElectionRequestProto request) throws IOException {
+    StartLeaderElectionReplyProto elect(StartLeaderElectionRequestProto request) throws IOException {
         checkRecipient(request.getServerRequest());
         rpc.checkElectable(); // Otherwise it would end the leader's term and request no votes.
         leader.forget();

@@ -134,13 +134,16 @@ public final class ReplicaSetStatus {
         long asked = clock.nanos();
         Optional<BsonDocument> about = set.about(other, operation);
         BsonDateTime now = new BsonDateTime(clock.wallMillis());
-        if (about.isEmpty()) {
+        String problem =
+                about.map(status -> set.whyNotTheSame(other, status)).orElse("The member did not reply in time");
+        if (about.isEmpty()
+                || (!problem.isEmpty() && !about.get().getBoolean("free").getValue())) {
             return row(other, MemberState.DOWN, 0)
                     .append("uptime", new BsonInt64(0))
                     .append("optime", new BsonDocument("ts", new BsonTimestamp(0)).append("t", new BsonInt64(-1)))
                     .append("optimeDate", new BsonDateTime(0))
                     .append("lastHeartbeat", now)
-                    .append("lastHeartbeatMessage", new BsonString("The member did not reply in time"));
+                    .append("lastHeartbeatMessage", new BsonString(problem));
         }
         BsonDocument told = about.get();
         MemberState state = MemberState.of(told.getInt32("state").getValue());
@@ -160,7 +163,7 @@ public final class ReplicaSetStatus {
                 .append("lastHeartbeat", now)
                 .append("lastHeartbeatRecv", now)
                 .append("pingMs", new BsonInt64((clock.nanos() - asked) / 1_000_000))
-                .append("lastHeartbeatMessage", new BsonString(set.whyNotTheSame(other, told)))
+                .append("lastHeartbeatMessage", new BsonString(problem))
                 .append("syncSourceHost", new BsonString(source))
                 .append("syncSourceId", new BsonInt32(idOf(source, config)))
                 .append("infoMessage", new BsonString(""));

@@ -1,0 +1,98 @@
+package io.ostraka.replication.raft;
+
+import io.ostraka.core.Allowed;
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Administrative operations that Ratis's client API lacks. Thread-safe. */
+@NullMarked
+public final class RaftControl {
+    private final RaftServer.Division division;
+    private final ElectionTimeout election;
+    private final RaftRequestHandler requests;
+
+    RaftControl(RaftServer.Division division, ElectionTimeout election, RaftRequestHandler requests) {
+        this.division = division;
+        this.election = election;
+        this.requests = requests;
+    }
+
+    /** Returns the milliseconds since each follower's last reply. Empty unless this member is the leader. */
+    public Map<UUID, Long> silence() {
+        return election.silence();
+    }
+
+    /** Whether a majority has replied to this leader within twice the election timeout. */
+    public boolean reachesMajority() {
+        Map<UUID, Long> silence = silence();
+        var voters = division.getRaftConf().getCurrentPeers();
+        long replying = voters.stream()
+                .filter(peer -> silence.getOrDefault(RaftMember.idOf(peer.getId()), 0L) / 2 < election.millis())
+                .count();
+        return 2 * replying > voters.size();
+    }
+
+    /** Starts an election without a pre-vote, as if the last leader had handed over. Does nothing once its term has ended. */
+    public void startElection() throws IOException {
+        var leader = Objects.requireNonNullElse(division.getInfo().getLeaderId(), division.getId());
+        var _ = requests.elect(StartLeaderElectionRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(leader.toByteString())
+                        .setReplyId(division.getId().toByteString())
+                        .setRaftGroupId(RaftGroupIdProto.newBuilder()
+                                .setId(division.getMemberId().getGroupId().toByteString())))
+                .setLeaderLastEntry(
+                        TermIndexProto.newBuilder().setTerm(division.getInfo().getCurrentTerm()))
+                .build());
+    }
+
+    /**
+     * Fails a membership change that is still waiting for its new member to catch up, as Ratis's own timeout would. Such a
+     * change is not in the log yet.
+     *
+     * @return whether there was one
+     */
+    @Allowed("calls a private method of Ratis")
+    public boolean interruptInitialSync() {
+        try {
+            synchronized (division) { // Ratis's own lock
+                Object leader = read(read(division, "role"), "leaderState") instanceof AtomicReference<?> held
+                        ? held.get()
+                        : null;
+                Object staging = read(leader, "stagingState");
+                if (staging == null) {
+                    return false;
+                }
+                Class<?> progress = Class.forName("org.apache.ratis.server.impl.LeaderStateImpl$BootStrapProgress");
+                Method fail = staging.getClass().getDeclaredMethod("fail", progress);
+                fail.setAccessible(true);
+                fail.invoke(staging, progress.getEnumConstants()[0]); // Only the error message uses it.
+                return true;
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("This version of Ratis adds members in another way", e);
+        }
+    }
+
+    @Allowed("reads a private field of Ratis")
+    private static @Nullable Object read(@Nullable Object owner, String name) throws ReflectiveOperationException {
+        if (owner == null) {
+            return null;
+        }
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(owner);
+    }
+}
