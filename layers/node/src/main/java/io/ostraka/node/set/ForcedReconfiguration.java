@@ -80,10 +80,24 @@ final class ForcedReconfiguration {
             }
             announceAddresses();
             MemberProbe primary = awaitPrimary();
-            if (!isSelf(primary)) {
-                return forward(primary);
+            try {
+                return runOn(primary);
+            } catch (CommandException e) {
+                if (e.code().kind() != ErrorCode.Kind.FAILOVER) {
+                    throw e;
+                }
+                // A primary that could not reach the moved members may have been about to step down.
+                return runOn(awaitPrimary());
             }
         }
+        return runHere();
+    }
+
+    private BsonDocument runOn(MemberProbe primary) {
+        return isSelf(primary) ? runHere() : forward(primary);
+    }
+
+    private BsonDocument runHere() {
         set.changes().reconfigureOnPrimary(wanted, true, operation);
         return new BsonDocument();
     }

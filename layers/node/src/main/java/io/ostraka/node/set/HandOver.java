@@ -110,19 +110,24 @@ public final class HandOver {
         if (primary.isEmpty()) {
             primary = elect(raft, operation);
         }
-        if (primary.isPresent()) {
-            var _ = set.calls()
-                    .ask(
-                            primary.get(),
-                            new MemberRequests.HandOverRequest(set.parts().self()).toBson(),
-                            operation);
-        }
+        primary.ifPresent(host -> requestHandOver(host, operation));
         Deadline deadline = Deadline.in(set.parts().clock(), ReplicaSet.ASKS_MILLIS);
         while (set.group().leadership().isEmpty()) {
             if (deadline.hasPassed()) {
                 throw electionFailed("another member has won");
             }
             operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
+        }
+    }
+
+    private void requestHandOver(String primary, Operation operation) {
+        try {
+            var _ = set.calls()
+                    .ask(primary, new MemberRequests.HandOverRequest(set.parts().self()).toBson(), operation);
+        } catch (CommandException e) {
+            throw e.code() == ErrorCode.COMMAND_NOT_FOUND
+                    ? electionFailed("the primary, " + primary + ", runs an earlier release. Run rs.stepDown() there.")
+                    : e;
         }
     }
 

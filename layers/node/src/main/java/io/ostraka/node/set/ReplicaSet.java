@@ -116,6 +116,15 @@ public final class ReplicaSet {
      * @throws FolderRefused if its data are those of another set
      */
     public static ReplicaSet open(Parts parts) {
+        if (known(parts.views()).isEmpty()
+                && !parts.opening().waits()
+                && !MajorityLossRecovery.isUnderWay(parts.folder())) {
+            // After a crash, only the log may have the configuration. Opening the group replays it.
+            RaftFolder.group(parts.folder())
+                    .ifPresent(group -> RaftGroup.reopen(
+                                    settings(parts, new MemberCalls(ReplicaSet::disconnected, parts.clock())), group)
+                            .close());
+        }
         Optional<String> name = known(parts.views()).map(known -> known.config().name());
         boolean maintenance = name.isPresent() && !name.get().equals(parts.name());
         if (maintenance && (parts.opening().waits() || !parts.name().equals(StandaloneMode.DEFAULT_SET))) {

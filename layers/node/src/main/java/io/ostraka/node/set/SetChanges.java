@@ -55,7 +55,7 @@ public final class SetChanges {
                 SetConfig config = given.orElse(present);
                 checkNew(config, given.isPresent());
                 awaitLeadership(operation);
-                replace(present, config, operation);
+                replace(present, config, false, operation);
                 return;
             }
             boolean begun = hasBegun(operation);
@@ -254,7 +254,7 @@ public final class SetChanges {
             }
             readdress(operation);
             SetConfig present = set.config().orElseThrow(ReplicaSet::notInitialized);
-            replace(present, checked(present, wanted, force), operation);
+            replace(present, checked(present, wanted, force), force, operation);
         });
     }
 
@@ -265,11 +265,13 @@ public final class SetChanges {
         return present.electionTimeoutMillis() == 0 ? next.withoutShownElectionTimeout() : next;
     }
 
-    private void replace(SetConfig present, SetConfig wanted, Operation operation) {
+    private void replace(SetConfig present, SetConfig wanted, boolean force, Operation operation) {
         KnownSet previous =
                 set.known().orElseGet(() -> KnownSet.alone(present, set.parts().self()));
         Map<Integer, UUID> before = new HashMap<>(previous.ids());
-        before.keySet().removeIf(id -> !sameHost(present, wanted, id));
+        before.keySet()
+                .removeIf(id ->
+                        !sameHost(present, wanted, id) && !(force && startsLater(present, wanted, id, operation)));
         KnownSet next = identify(wanted, before, operation);
         if (next.member(set.parts().self()).isEmpty()) {
             throw NODE_NOT_FOUND.because(
@@ -299,12 +301,27 @@ public final class SetChanges {
         return set.parts().ids().objectId();
     }
 
-    private static boolean sameHost(SetConfig present, SetConfig wanted, int id) {
-        Optional<SetConfig.Member> one = present.member(id);
-        Optional<SetConfig.Member> other = wanted.member(id);
-        return one.isPresent()
-                && other.isPresent()
-                && one.get().host().equals(other.get().host());
+    /** Whether a member keeps its address, and no other member has moved there. */
+    private boolean sameHost(SetConfig present, SetConfig wanted, int id) {
+        return wanted.member(id)
+                .filter(member -> present.members().stream()
+                        .filter(other -> set.addressOf(other).equals(member.host()))
+                        .map(SetConfig.Member::id)
+                        .toList()
+                        .equals(List.of(id)))
+                .isPresent();
+    }
+
+    /** Whether another member runs at neither its old nor its new address. It then moves with its ID. */
+    private boolean startsLater(SetConfig present, SetConfig wanted, int id, Operation operation) {
+        return set.self().filter(self -> self.id() != id).isPresent()
+                && wanted.member(id)
+                        .filter(member ->
+                                MemberProbe.of(set, member.host(), operation).isEmpty())
+                        .isPresent()
+                && present.member(id)
+                        .flatMap(member -> set.probe(member, operation))
+                        .isEmpty();
     }
 
     private static void check(SetConfig present, SetConfig wanted, boolean force) {
@@ -421,6 +438,7 @@ public final class SetChanges {
     }
 
     void store(KnownSet next, Operation operation) {
+        var _ = KnownSet.of(next.toBson()); // No member could start with an invalid one.
         set.write().run(List.of(ReplicaSet.CONFIG), List.of(), operation, evaluation -> {
             evaluation.put(ReplicaSet.CONFIG, next.toBson());
             return null;
@@ -458,7 +476,10 @@ public final class SetChanges {
                         member.tags(),
                         member.horizons()))
                 .toList();
-        if (!members.equals(config.members())) {
+        // One member can have taken the address of another, whose new one only a reconfiguration can supply.
+        boolean distinct =
+                members.stream().map(SetConfig.Member::host).distinct().count() == members.size();
+        if (distinct && !members.equals(config.members())) {
             SetConfig moved = config.withMembers(members).with(config.version() + 1, set.term());
             store(new KnownSet(moved, known.get().ids()), operation);
         }

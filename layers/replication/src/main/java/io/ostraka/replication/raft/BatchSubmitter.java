@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
+import org.apache.ratis.util.JavaUtils;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,7 +84,9 @@ final class BatchSubmitter implements Runnable {
             window.sent(size);
             var _ = client.append(entry).whenComplete((_, failure) -> {
                 window.ended(size);
-                if (entries.size() == 1 && failure instanceof ResourceUnavailableException) {
+                if (entries.size() == 1
+                        && failure != null
+                        && JavaUtils.unwrapCompletionException(failure) instanceof ResourceUnavailableException) {
                     fates.refused(
                             batch, ErrorCode.TEMPORARILY_UNAVAILABLE.because("the replica set is too busy; try again"));
                 } else if (failure != null) {

@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -16,13 +18,18 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.JavaUtils;
 import org.jspecify.annotations.NullMarked;
 
 /** Sends client requests to this member's own Ratis server. An unsuccessful reply fails the future. Thread-safe. */
 @NullMarked
 final class RatisClient {
+    private static final Executor RETRY =
+            CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Thread::startVirtualThread);
+
     private interface Call {
         CompletableFuture<RaftClientReply> send(long callId) throws IOException;
     }
@@ -37,7 +44,16 @@ final class RatisClient {
         this.group = group;
     }
 
+    /** Retries during a handover, in which Ratis appends nothing. If that fails, no new term would settle the entry's outcome. */
     CompletableFuture<Void> append(RaftEntry entry) {
+        return appendOnce(entry)
+                .exceptionallyCompose(
+                        failure -> JavaUtils.unwrapCompletionException(failure) instanceof LeaderSteppingDownException
+                                ? CompletableFuture.completedFuture(entry).thenComposeAsync(this::append, RETRY)
+                                : CompletableFuture.failedFuture(failure));
+    }
+
+    private CompletableFuture<Void> appendOnce(RaftEntry entry) {
         return call(id -> server.submitClientRequestAsync(RaftClientRequest.newBuilder()
                 .setClientId(client)
                 .setServerId(server.getId())

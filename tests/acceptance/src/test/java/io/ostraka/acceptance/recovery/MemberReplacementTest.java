@@ -12,6 +12,7 @@ import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.recovery.LocalMembers.Node;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.core.file.Directories;
 import io.ostraka.server.process.MemberProcess.Kind;
@@ -23,6 +24,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
@@ -155,6 +158,87 @@ class MemberReplacementTest {
             new Admin(client).run("{shardCollection: 'd.c', key: {_id: 1}}");
             assertThat(data(client).countDocuments()).isEqualTo(100);
         });
+    }
+
+    @Test
+    void aMemberMovesToTheAddressOfOneThatStartsLater() {
+        List<Node> nodes = start(3);
+        Node primary = nodes.getFirst();
+        nodes.subList(1, 3).forEach(Node::close);
+        Node moved = members.start(
+                Kind.ALONE, nodes.get(1).directory(), nodes.getLast().process().port());
+        int port = ChildProcess.freePorts(1);
+        moved.admin()
+                .run(new Document(
+                                "replSetReconfig",
+                                ReplicaSets.config(2, primary.address(), moved.address(), "127.0.0.1:" + port))
+                        .append("force", true));
+        data(primary.client()).insertMany(documents(100, 110, 10));
+        awaitCopy(primary, members.start(Kind.ALONE, nodes.getLast().directory(), port));
+    }
+
+    @Test
+    @Tag("long")
+    void anotherServerAtAMembersAddressDoesNotSatisfyAWriteConcern() {
+        List<Node> nodes = start(3);
+        Node primary = nodes.getFirst();
+        nodes.getLast().close();
+        Node elsewhere =
+                members.replicaSet(Kind.ALONE, root.resolve("other"), 1).getFirst();
+        elsewhere.close();
+        Node other = members.start(
+                Kind.ALONE, elsewhere.directory(), nodes.getLast().process().port());
+        var write = CompletableFuture.runAsync(() -> data(primary.client())
+                .withWriteConcern(WriteConcern.W3.withWTimeout(2, TimeUnit.SECONDS))
+                .insertOne(new Document()));
+        Awaiting.await(() -> {
+            other.admin().run("{appendOplogNote: 1, data: {}}");
+            return write.isDone();
+        });
+        assertThatThrownBy(write::join).hasMessageContaining("waiting for replication timed out");
+        assertThat(primary.admin().run("{replSetGetStatus: 1}").getList("members", Document.class))
+                .extracting(member -> member.get("state"))
+                .containsExactly(1, 2, 8);
+    }
+
+    @Test
+    @Tag("long")
+    void aLostMemberWithoutAVoteBlocksNoRemovalAndStopsWhenItReturns() {
+        List<Node> nodes = start(2);
+        Node survivor = nodes.getFirst();
+        Node reader = members.start(root.resolve("reader"));
+        forceWithNonVoter(survivor, reader, nodes.getLast());
+        awaitCopy(survivor, reader);
+        reader.close();
+        nodes.getLast().close();
+        Node added = members.start(root.resolve("added"));
+        forceWithNonVoter(survivor, reader, added);
+        forceWithNonVoter(survivor, reader);
+        added.close();
+        data(survivor.client()).insertOne(new Document());
+
+        Node returned = members.restart(reader);
+        Awaiting.await(() -> Files.exists(returned.directory().resolve("raft/superseded")));
+    }
+
+    /** The second member has no vote. */
+    private static void forceWithNonVoter(Node... nodes) {
+        Document config =
+                ReplicaSets.config(1, Arrays.stream(nodes).map(Node::address).toArray(String[]::new));
+        config.getList("members", Document.class).get(1).put("votes", 0);
+        nodes[0].admin().run(new Document("replSetReconfig", config).append("force", true));
+    }
+
+    @Test
+    @Tag("long")
+    void aCrashedMemberStartsWithoutItsReplicaSet() throws IOException {
+        Node member = start(2).getLast();
+        Path image = LocalMembers.crashImage(member.process(), root.resolve("image"));
+        try (Mongod alone = new Mongod(image).start()) {
+            assertThat(new Admin(alone.client()).run("{hello: 1}")).doesNotContainKey("setName");
+            assertThatThrownBy(() -> data(alone.client()).insertOne(new Document()))
+                    .hasMessageContaining("read-only");
+        }
     }
 
     private List<Node> move(List<Node> stopped) {
