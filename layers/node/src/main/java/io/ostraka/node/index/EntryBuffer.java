@@ -2,22 +2,35 @@ package io.ostraka.node.index;
 
 import io.ostraka.core.bson.Bytes;
 import io.ostraka.core.key.KeyString;
-import io.ostraka.query.run.SpillSpace;
+import io.ostraka.query.sort.KeyedRuns;
 import java.util.Arrays;
+import java.util.Iterator;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sorts one run of index entries in a byte array, which the garbage collector need not trace. An entry is the length of
- * its key (4 bytes) and of its type bits (4), its record number (8), its key and its type bits. Not thread-safe.
+ * its key (4 bytes) and of its type bits (4), its key, its record number (8) and its type bits. Not thread-safe.
  */
 @NullMarked
 final class EntryBuffer {
 
-    static final int TYPE_BITS_LENGTH = 4;
-    static final int RECORD = 8;
-    static final int HEADER = 16;
-    static final int BLOCK_BYTES = 32 << 10;
+    record Entry(KeyString key, long record) {
+        /** Decodes a row of {@link EntryBuffer#sorted}. */
+        static Entry of(KeyedRuns.Row row) {
+            byte[] value = row.value();
+            byte[] typeBits =
+                    value.length == Long.BYTES ? NO_TYPE_BITS : Arrays.copyOfRange(value, Long.BYTES, value.length);
+            return new Entry(new KeyString(row.key(), typeBits), Bytes.getLong(value, 0));
+        }
+
+        int size() {
+            return HEADER + key.bytes().length + Long.BYTES + key.typeBits().length;
+        }
+    }
+
+    private static final byte[] NO_TYPE_BITS = new byte[0];
+    private static final int TYPE_BITS_LENGTH = 4;
+    private static final int HEADER = 8;
 
     /** Longer keys are ordered by this prefix alone. The order affects only the speed of a build. */
     static final int SORTED_BYTES = 256;
@@ -29,16 +42,18 @@ final class EntryBuffer {
     private int size;
     private int count;
 
-    void add(KeyString key, long record) {
-        int length = HEADER + key.bytes().length + key.typeBits().length;
+    void add(Entry entry) {
+        KeyString key = entry.key();
+        int length = entry.size();
+        int keyEnd = size + HEADER + key.bytes().length;
         if (size + length > entries.length) {
             entries = Arrays.copyOf(entries, Math.max(size + length, 2 * entries.length));
         }
         Bytes.putInt(entries, size, key.bytes().length);
         Bytes.putInt(entries, size + TYPE_BITS_LENGTH, key.typeBits().length);
-        Bytes.putLong(entries, size + RECORD, record);
+        Bytes.putLong(entries, keyEnd, entry.record());
         System.arraycopy(key.bytes(), 0, entries, size + HEADER, key.bytes().length);
-        System.arraycopy(key.typeBits(), 0, entries, size + HEADER + key.bytes().length, key.typeBits().length);
+        System.arraycopy(key.typeBits(), 0, entries, keyEnd + Long.BYTES, key.typeBits().length);
         size += length;
         count++;
     }
@@ -53,39 +68,32 @@ final class EntryBuffer {
     }
 
     /** Returns the size of the entry at an offset. */
-    static int length(byte[] block, int at) {
-        return HEADER + Bytes.getInt(block, at) + Bytes.getInt(block, at + TYPE_BITS_LENGTH);
+    private int length(int at) {
+        return HEADER + Bytes.getInt(entries, at) + Long.BYTES + Bytes.getInt(entries, at + TYPE_BITS_LENGTH);
     }
 
-    /** Returns blocks of whole entries in key order, equal keys as they were added. Valid until the next change. */
-    SpillSpace.Run sorted() {
+    /** Returns the entries in key order, equal keys as they were added. Valid until the next change. */
+    Iterator<KeyedRuns.Row> sorted() {
         long[] order = new long[count];
-        for (int i = 0, at = 0; i < count; i++, at += length(entries, at)) {
+        for (int i = 0, at = 0; i < count; i++, at += length(at)) {
             order[i] = at;
         }
         sort(order, 0, count, 0);
-        return new SpillSpace.Run() {
+        return new Iterator<>() {
             private int next;
 
             @Override
-            public byte @Nullable [] next() {
-                int end = next;
-                int bytes = 0;
-                while (end < order.length && bytes < BLOCK_BYTES) {
-                    bytes += length(entries, (int) order[end++]);
-                }
-                byte[] block = new byte[bytes];
-                for (int at = 0; next < end; next++) {
-                    int length = length(entries, (int) order[next]);
-                    System.arraycopy(entries, (int) order[next], block, at, length);
-                    at += length;
-                }
-                return bytes == 0 ? null : block;
+            public boolean hasNext() {
+                return next < order.length;
             }
 
             @Override
-            public void close() {
-                next = order.length;
+            public KeyedRuns.Row next() {
+                int at = (int) order[next++];
+                int keyEnd = at + HEADER + Bytes.getInt(entries, at);
+                return new KeyedRuns.Row(
+                        Arrays.copyOfRange(entries, at + HEADER, keyEnd),
+                        Arrays.copyOfRange(entries, keyEnd, at + length(at)));
             }
         };
     }

@@ -10,6 +10,7 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.index.Multikey;
+import io.ostraka.query.sort.KeyedRuns;
 import io.ostraka.storage.RecordWatch;
 import org.jspecify.annotations.NullMarked;
 
@@ -21,6 +22,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class IndexBuild {
 
+    private static final int MAX_RUNS = 32;
     private static final int RUN_BYTES =
             (int) Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32);
 
@@ -49,38 +51,59 @@ final class IndexBuild {
         scanned = index.scanned();
         while (!ended) {
             try (RecordWatch watch = parts.views().watchRecords(collection);
-                    EntrySorter sorter = new EntrySorter(parts.spill(), RUN_BYTES)) {
-                scan(sorter);
-                sorter.finish();
-                new IndexLoader(parts, namespace, ident, sorter, watch, operation)
-                        .run(new CatalogChange.AddMultikey(
-                                collection.ident(),
-                                ident,
-                                tracked ? Multikey.tracked(index.definition(), index.multikey(), multikey) : multikey,
-                                scanned));
+                    KeyedRuns runs = new KeyedRuns(parts.spill(), operation::checkAlive)) {
+                EntryBuffer buffer = new EntryBuffer();
+                long entries = scan(buffer, runs);
+                new IndexLoader(parts, namespace, ident, runs.merged(buffer.sorted()), watch, operation)
+                        .run(
+                                entries,
+                                new CatalogChange.AddMultikey(
+                                        collection.ident(),
+                                        ident,
+                                        tracked
+                                                ? Multikey.tracked(index.definition(), index.multikey(), multikey)
+                                                : multikey,
+                                        scanned));
             }
         }
     }
 
-    private void scan(EntrySorter sorter) {
+    /** Scans one segment and returns the number of its entries. */
+    private long scan(EntryBuffer buffer, KeyedRuns runs) {
+        long entries = 0;
         long total;
         try (View view = parts.views().open()) {
             total = view.totals(IndexWriter.target(view.catalog(), namespace)).documents();
         }
         try (KeyScan scan = new KeyScan(parts, namespace, ident, scanned, total, operation)) {
-            while (!ended && !sorter.isFull()) {
+            while (!ended && !isSegmentFull(buffer, runs)) {
                 operation.checkAlive();
                 operation
                         .examined()
                         .works(new OperationStats.Work(
                                 "Index Build: scanning collection", Math.min(done, total), total));
                 KeyScan.Slice slice = scan.next();
-                slice.entries().forEach(entry -> sorter.add(entry.key(), entry.record()));
+                for (EntryBuffer.Entry entry : slice.entries()) {
+                    if (buffer.size() > Math.max(0, RUN_BYTES - entry.size())
+                            && parts.spill().isThere()) {
+                        runs.add(buffer.sorted());
+                        buffer.clear();
+                    }
+                    buffer.add(entry);
+                }
+                entries += slice.entries().size();
                 multikey |= slice.multikey();
                 done += slice.documents();
                 scanned = slice.upTo();
                 ended = slice.last();
             }
         }
+        return entries;
+    }
+
+    private boolean isSegmentFull(EntryBuffer buffer, KeyedRuns runs) {
+        return parts.spill().isThere()
+                ? runs.size() >= MAX_RUNS || runs.mergeBytes() >= RUN_BYTES
+                : buffer.size() >= RUN_BYTES;
     }
 }

@@ -16,10 +16,12 @@ import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.UniqueCheck;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteParts;
+import io.ostraka.query.sort.KeyedRuns;
 import io.ostraka.replication.Fate;
 import io.ostraka.storage.RecordSet;
 import io.ostraka.storage.RecordWatch;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
@@ -43,7 +45,7 @@ final class IndexLoader {
     private final WriteParts parts;
     private final Namespace namespace;
     private final int ident;
-    private final EntrySorter sorted;
+    private final Iterator<KeyedRuns.Row> sorted;
     private final RecordWatch watch;
     private final Operation operation;
 
@@ -62,7 +64,7 @@ final class IndexLoader {
             WriteParts parts,
             Namespace namespace,
             int ident,
-            EntrySorter sorted,
+            Iterator<KeyedRuns.Row> sorted,
             RecordWatch watch,
             Operation operation) {
         this.parts = parts;
@@ -73,15 +75,15 @@ final class IndexLoader {
         this.operation = operation;
     }
 
-    /** Loads all entries, and applies {@code completion} with the last of them. */
-    void run(CatalogChange completion) {
+    /** Loads all {@code total} entries, and applies {@code completion} with the last of them. */
+    void run(long total, CatalogChange completion) {
         boolean last = false;
         while (!last) {
             operation.checkAlive();
             operation
                     .examined()
                     .works(new OperationStats.Work(
-                            "Index Build: inserting keys from external sorter into index", done, sorted.count()));
+                            "Index Build: inserting keys from external sorter into index", done, total));
             LockSet locks = parts.terms().current().locks().begin().collection(namespace, false, operation);
             boolean proposed = false;
             try {
@@ -138,7 +140,7 @@ final class IndexLoader {
 
     private void takeSorted(CollectionEntry collection, IndexEntry index, LockSet locks) {
         for (int i = 0; i < BATCH_ENTRIES && hasRoom() && sorted.hasNext(); i++) {
-            EntrySorter.Entry entry = sorted.next();
+            EntryBuffer.Entry entry = EntryBuffer.Entry.of(sorted.next());
             done++;
             if (superseded.contains(entry.record())) {
                 continue;

@@ -33,7 +33,7 @@ final class KeyScan implements AutoCloseable {
      * @param upTo the record number up to which the scan is complete
      * @param last whether no record follows
      */
-    record Slice(List<EntrySorter.Entry> entries, long multikey, int documents, long upTo, boolean last) {}
+    record Slice(List<EntryBuffer.Entry> entries, long multikey, int documents, long upTo, boolean last) {}
 
     private record Task(long to, CompletableFuture<Slice> slice) {}
 
@@ -93,7 +93,7 @@ final class KeyScan implements AutoCloseable {
         try (View view = parts.views().open()) {
             CollectionEntry collection = IndexWriter.target(view.catalog(), namespace);
             IndexEntry index = IndexWriter.find(collection, ident);
-            List<EntrySorter.Entry> entries = new ArrayList<>();
+            List<EntryBuffer.Entry> entries = new ArrayList<>();
             long multikey = 0;
             long bytes = 0;
             long upTo = after;
@@ -111,7 +111,7 @@ final class KeyScan implements AutoCloseable {
                     }
                     DocumentKeys keys = parts.indexer().keys(index, RawDocument.of(document));
                     for (KeyString key : keys.keys()) {
-                        entries.add(new EntrySorter.Entry(key, upTo));
+                        entries.add(new EntryBuffer.Entry(key, upTo));
                         bytes += key.bytes().length + ENTRY_OVERHEAD_BYTES;
                     }
                     multikey |= keys.multikey();

@@ -3,13 +3,13 @@ package io.ostraka.query.sort;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.SpillSpace;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Optional;
 import java.util.PriorityQueue;
 
 /**
@@ -20,11 +20,13 @@ public final class KeyedRuns implements AutoCloseable {
     /** A key and what belongs to it. */
     public record Row(byte[] key, byte[] value) {}
 
-    private record Head(Row row, int run) {}
-
-    private static final Comparator<Head> ORDER = Comparator.comparing(
-                    (Head head) -> head.row.key, Arrays::compareUnsigned)
-            .thenComparingInt(Head::run);
+    private record Head(Row row, int run) implements Comparable<Head> {
+        @Override
+        public int compareTo(Head other) {
+            int byKey = Arrays.compareUnsigned(row.key, other.row.key);
+            return byKey != 0 ? byKey : Integer.compare(run, other.run);
+        }
+    }
 
     /** Each open run holds a file and a read buffer, so this many runs of one level are merged into one. */
     static final int FAN_IN = 16;
@@ -32,13 +34,33 @@ public final class KeyedRuns implements AutoCloseable {
     /** A run on disk. Its level counts the merges that produced it. */
     private record Run(SpillSpace.Run rows, int largestRow, int level) {}
 
-    private final RunContext context;
-    private final OperatorMemory memory;
+    private final SpillSpace spill;
+    private final Runnable checkpoint;
+    private final Optional<OperatorMemory> memory;
     private final List<Run> runs = new ArrayList<>();
 
+    /** Creates the runs of a query, whose merges are charged to the memory budget. */
     public KeyedRuns(RunContext context) {
-        this.context = context;
-        this.memory = new OperatorMemory("Merging spilled data", context);
+        this(
+                context.spill(),
+                context.interruption()::check,
+                Optional.of(new OperatorMemory("Merging spilled data", context)));
+    }
+
+    /** Creates runs outside the memory budget. The caller must limit {@link #size} and {@link #mergeBytes()}. */
+    public KeyedRuns(SpillSpace spill, Runnable checkpoint) {
+        this(spill, checkpoint, Optional.empty());
+    }
+
+    private KeyedRuns(SpillSpace spill, Runnable checkpoint, Optional<OperatorMemory> memory) {
+        this.spill = spill;
+        this.checkpoint = checkpoint;
+        this.memory = memory;
+    }
+
+    /** Returns the number of runs. */
+    public int size() {
+        return runs.size();
     }
 
     public boolean isEmpty() {
@@ -59,33 +81,33 @@ public final class KeyedRuns implements AutoCloseable {
     }
 
     private void replace(List<Run> inputs, int level) {
-        Run merged = write(merge(inputs), level);
-        memory.close();
+        Run merged = write(merge(inputs, Collections.emptyIterator()), level);
+        memory.ifPresent(OperatorMemory::close);
         inputs.forEach(run -> run.rows.close());
         inputs.clear();
         inputs.add(merged);
     }
 
     private Run write(Iterator<Row> sorted, int level) {
-        try (SpillSpace.Writer writer = context.spill().begin()) {
-            int largest = 0;
-            while (sorted.hasNext()) {
-                context.interruption().check();
-                Row row = sorted.next();
-                largest = Math.max(largest, row.key.length + row.value.length);
-                writer.add(ByteBuffer.allocate(Integer.BYTES + row.key.length + row.value.length)
-                        .putInt(row.key.length)
-                        .put(row.key)
-                        .put(row.value)
-                        .array());
-            }
+        try (SpillSpace.Writer writer = spill.begin()) {
+            int largest = RowBlocks.write(sorted, writer, checkpoint);
             return new Run(writer.end(), largest, level);
         }
     }
 
     /** All rows in the order of their keys. The runs can be read once. */
     public Iterator<Row> merged() {
-        return merge(runs);
+        return merged(Collections.emptyIterator());
+    }
+
+    /** Like {@link #merged()}, with a last run that is still in memory. */
+    public Iterator<Row> merged(Iterator<Row> last) {
+        return runs.isEmpty() ? last : merge(runs, last);
+    }
+
+    /** Returns the memory that a merge of all runs needs, apart from read buffers. */
+    public long mergeBytes() {
+        return mergeBytes(runs);
     }
 
     /** One row of each run is in memory, and one more is being copied. */
@@ -94,14 +116,21 @@ public final class KeyedRuns implements AutoCloseable {
         return rows.getSum() + Math.max(0, rows.getMax());
     }
 
-    private Iterator<Row> merge(List<Run> inputs) {
-        while (inputs.size() > 2 && !memory.tryHold(mergeBytes(inputs))) {
+    private void reserve(OperatorMemory reservation, List<Run> inputs) {
+        while (inputs.size() > 2 && !reservation.tryHold(mergeBytes(inputs))) {
             for (int i = 0; i + 1 < inputs.size(); i++) {
                 replace(inputs.subList(i, i + 2), inputs.get(i).level);
             }
         }
-        memory.hold(mergeBytes(inputs));
-        PriorityQueue<Head> heads = new PriorityQueue<>(ORDER);
+        reservation.hold(mergeBytes(inputs));
+    }
+
+    private Iterator<Row> merge(List<Run> stored, Iterator<Row> last) {
+        memory.ifPresent(reservation -> reserve(reservation, stored));
+        List<Iterator<Row>> inputs = new ArrayList<>();
+        stored.forEach(run -> inputs.add(new RowBlocks(run.rows)));
+        inputs.add(last);
+        PriorityQueue<Head> heads = new PriorityQueue<>();
         for (int run = 0; run < inputs.size(); run++) {
             advance(heads, inputs, run);
         }
@@ -120,22 +149,15 @@ public final class KeyedRuns implements AutoCloseable {
         };
     }
 
-    private static void advance(PriorityQueue<Head> heads, List<Run> inputs, int run) {
-        byte[] next = inputs.get(run).rows.next();
-        if (next != null) {
-            int length = ByteBuffer.wrap(next).getInt();
-            int value = Integer.BYTES + length;
-            heads.add(new Head(
-                    new Row(
-                            Arrays.copyOfRange(next, Integer.BYTES, value),
-                            Arrays.copyOfRange(next, value, next.length)),
-                    run));
+    private static void advance(PriorityQueue<Head> heads, List<Iterator<Row>> inputs, int run) {
+        if (inputs.get(run).hasNext()) {
+            heads.add(new Head(inputs.get(run).next(), run));
         }
     }
 
     @Override
     public void close() {
-        memory.close();
+        memory.ifPresent(OperatorMemory::close);
         runs.forEach(run -> run.rows.close());
         runs.clear();
     }

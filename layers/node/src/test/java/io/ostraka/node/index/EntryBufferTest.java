@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.key.KeyString;
 import io.ostraka.node.member.FolderSpill;
+import io.ostraka.query.sort.KeyedRuns;
 import io.ostraka.storage.directory.SpillFolder;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class EntrySorterTest {
+class EntryBufferTest {
     @TempDir
     Path directory;
 
@@ -25,27 +26,29 @@ class EntrySorterTest {
     @ValueSource(ints = {50_000, 10_000_000})
     void ordersByKeyThenRecordAndDeletesItsFiles(int runBytes) {
         Random random = new Random(1);
-        List<EntrySorter.Entry> expected = new ArrayList<>();
-        List<EntrySorter.Entry> actual = new ArrayList<>();
+        List<EntryBuffer.Entry> expected = new ArrayList<>();
+        List<EntryBuffer.Entry> actual = new ArrayList<>();
         try (SpillFolder folder = SpillFolder.open(directory, SpillFolder.BYTES_MAX)) {
-            try (EntrySorter sorter = new EntrySorter(new FolderSpill(folder), runBytes)) {
+            try (KeyedRuns runs = new KeyedRuns(new FolderSpill(folder), () -> {})) {
+                EntryBuffer buffer = new EntryBuffer();
                 for (int record = 1; record <= 20_000; record++) {
                     int number = random.nextInt(-300, 300);
                     KeyString key = KeyString.of(
                             new BsonString("é".repeat(random.nextInt(12))),
                             random.nextBoolean() ? new BsonInt32(number) : new BsonDouble(number));
-                    expected.add(new EntrySorter.Entry(key, record));
-                    sorter.add(key, record);
+                    expected.add(new EntryBuffer.Entry(key, record));
+                    buffer.add(expected.getLast());
+                    if (buffer.size() > runBytes) {
+                        runs.add(buffer.sorted());
+                        buffer.clear();
+                    }
                 }
                 assertThat(folder.bytes() > 0).isEqualTo(runBytes == 50_000);
-                sorter.finish();
-                while (sorter.hasNext()) {
-                    actual.add(sorter.next());
-                }
+                runs.merged(buffer.sorted()).forEachRemaining(row -> actual.add(EntryBuffer.Entry.of(row)));
             }
             assertThat(folder.bytes()).isZero();
         }
-        expected.sort(Comparator.comparing(EntrySorter.Entry::key));
+        expected.sort(Comparator.comparing(EntryBuffer.Entry::key));
         assertThat(actual).isEqualTo(expected);
         assertThat(actual.stream()
                         .map(entry -> entry.key().decode(false, false))
