@@ -72,16 +72,16 @@ final class Applier {
                 time = Long.compareUnsigned(reading, time) > 0 ? reading - 1 : time;
             }
         }
-        lastTime = time + proposals.size();
+        lastTime = time + proposals.stream().mapToLong(Proposal::ticks).sum();
         boolean together = proposals.stream().anyMatch(Proposal::stampsBatch);
         Iterator<Proposal> next = proposals.iterator();
         for (LogEntry entry : entries) {
             if (entry.proposalTerm() == entry.position().term()) {
-                long own = ++time;
+                Proposal proposal = next.next();
+                time += proposal.ticks();
+                long own = time;
                 reporting(
-                        entry,
-                        failed,
-                        () -> apply(next.next(), entry.position().term(), own, together ? lastTime : own));
+                        entry, failed, () -> apply(proposal, entry.position().term(), own, together ? lastTime : own));
             }
             times.add(together ? lastTime : time);
         }
@@ -112,7 +112,7 @@ final class Applier {
     private void apply(Proposal proposal, long term, long time, long visibleTime) {
         Optional<Long> commitTime = prepared.decide(data.catalog(), proposal).map(BsonTimestamp::getValue);
         data.startProposal(visibleTime, commitTime.orElse(visibleTime));
-        OplogAppender oplog = new OplogAppender(batch, term, time);
+        OplogAppender oplog = new OplogAppender(batch, term, time, proposal.ticks());
         List<Change> changes = new ArrayList<>(proposal.changes());
         for (int at = 0; at < changes.size(); at++) {
             switch (changes.get(at)) {
@@ -137,6 +137,7 @@ final class Applier {
                     oplog.addPatched(row, (Change.PutRecord) changes.get(row.after()), images);
                 case Change.DocumentRow row -> oplog.add(row, document(changes, row.after()));
                 case Change.EventStep(var step) -> oplog.startStep(step);
+                case Change.SeparateEntries _ -> {}
                 case Change.TruncateOplog(var below) -> truncateOplog(below);
                 case Change.RedoLease lease -> stored.redo().update(lease, time);
             }
@@ -145,7 +146,7 @@ final class Applier {
         long bytes = oplog.finish();
         if (bytes > 0) {
             oplogBytes += bytes;
-            data.count(new Change.Count(Change.OPLOG, new DocumentSum(1, bytes, 0), DocumentSum.NONE));
+            data.count(new Change.Count(Change.OPLOG, new DocumentSum(proposal.ticks(), bytes, 0), DocumentSum.NONE));
         }
     }
 

@@ -20,15 +20,17 @@ final class OplogAppender {
     private final Batch batch;
     private final long term;
     private final long time;
+    private final int ticks;
     private @Nullable OplogRun run;
     private int entries;
     private final NavigableMap<Integer, Integer> steps = new TreeMap<>();
     private long bytes;
 
-    OplogAppender(Batch batch, long term, long time) {
+    OplogAppender(Batch batch, long term, long time, int ticks) {
         this.batch = batch;
         this.term = term;
         this.time = time;
+        this.ticks = ticks;
     }
 
     void add(Change.Row row, Optional<RawDocument> after) {
@@ -52,7 +54,7 @@ final class OplogAppender {
     private void addToRun(Change.DocumentRow row, Optional<PostImage> after) {
         if (run == null || !run.tryAdd(row, after)) {
             endRun();
-            run = new OplogRun(term, row, after);
+            run = new OplogRun(term, ticks, row, after);
         }
         entries++;
     }

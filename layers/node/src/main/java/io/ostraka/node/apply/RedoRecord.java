@@ -39,24 +39,39 @@ public record RedoRecord(long previous, long time, List<LogEntry> entries) {
         if (Long.compareUnsigned(time, limit) <= 0) {
             return Optional.of(this);
         }
-        List<LogEntry> effective = entries.stream()
-                .filter(entry -> entry.proposalTerm() == entry.position().term())
+        List<Applied> all = applied();
+        List<Applied> kept = all.stream()
+                .filter(each -> Long.compareUnsigned(each.time(), limit) <= 0)
                 .toList();
-        long first = time - effective.size() + 1;
-        if (Long.compareUnsigned(limit, first) < 0 || effective.stream().anyMatch(RedoRecord::isStamped)) {
+        if (kept.isEmpty() || all.stream().anyMatch(each -> each.proposal().stampsBatch())) {
             return Optional.empty();
         }
-        List<LogEntry> prefix = new ArrayList<>(effective.subList(0, (int) (limit - first + 1)));
+        long first = kept.getFirst().time() - kept.getFirst().proposal().ticks() + 1;
+        List<LogEntry> prefix =
+                new ArrayList<>(kept.stream().map(Applied::entry).toList());
         // The reading that determined the first time may belong to an omitted entry.
         LogEntry head = prefix.getFirst();
         prefix.set(
                 0,
                 new LogEntry(head.position(), head.proposalTerm(), ProposalCodec.withReading(head.proposal(), first)));
-        return Optional.of(new RedoRecord(previous, limit, prefix));
+        return Optional.of(new RedoRecord(previous, kept.getLast().time(), prefix));
     }
 
-    private static boolean isStamped(LogEntry entry) {
-        return ProposalCodec.decode(entry.proposal()).stampsBatch();
+    /** An entry that took effect, and its cluster time. */
+    public record Applied(LogEntry entry, Proposal proposal, long time) {}
+
+    /** Decodes the entries that took effect, in order. */
+    public List<Applied> applied() {
+        List<Applied> applied = new ArrayList<>();
+        long own = time;
+        for (LogEntry entry : entries.reversed()) {
+            if (entry.proposalTerm() == entry.position().term()) {
+                Proposal proposal = ProposalCodec.decode(entry.proposal());
+                applied.add(new Applied(entry, proposal, own));
+                own -= proposal.ticks();
+            }
+        }
+        return applied.reversed();
     }
 
     byte[] encode() {

@@ -76,6 +76,12 @@ public sealed interface Change {
     record EventStep(int step) implements Change {}
 
     /**
+     * Reserves a cluster time for each of the proposal's document rows, which {@code local.oplog.rs} then shows separately.
+     * Must be the last change. Requires data format 6.
+     */
+    record SeparateEntries(int count) implements Change {}
+
+    /**
      * Adds to a collection's counters.
      *
      * @param all documents there are, owned or not

@@ -15,6 +15,7 @@ import org.bson.BsonDateTime;
  * One row of the oplog, as read from the store.
  *
  * @param time the cluster time of its proposal
+ * @param ticks see {@link Proposal#ticks}
  * @param number its place within the proposal
  * @param term of the leadership that proposed it
  * @param header what happened
@@ -22,10 +23,21 @@ import org.bson.BsonDateTime;
  * @param before the document before, where the collection keeps pre-images or is being moved
  */
 public record OplogRow(
-        long time, int number, long term, Header header, Optional<PostImage> postImage, Optional<RawDocument> before) {
+        long time,
+        int ticks,
+        int number,
+        long term,
+        Header header,
+        Optional<PostImage> postImage,
+        Optional<RawDocument> before) {
     /** Returns the document after an insert or update. The entry's snapshot must still be open. */
     public Optional<RawDocument> after() {
         return postImage.map(PostImage::document);
+    }
+
+    /** Returns the {@code ts} of the {@code local.oplog.rs} entry that shows this row. */
+    public long entryTime() {
+        return ticks == 1 ? time : time - ticks + 1 + number;
     }
 
     public enum Kind {
@@ -194,7 +206,8 @@ public record OplogRow(
         }
         long term = source.number();
         Header header = Header.of(source.document());
-        return new OplogRow(time, number, term, header, source.optional().map(PostImage.Whole::new), source.optional());
+        return new OplogRow(
+                time, 1, number, term, header, source.optional().map(PostImage.Whole::new), source.optional());
     }
 
     /** Returns the storage key of an entry, or of the run that ends with it. */

@@ -19,6 +19,7 @@ public final class OplogRun {
     static final int MAX_BYTES = 32 << 10;
 
     private static final byte VERSION = 3;
+    private static final byte SEPARATE_VERSION = 5;
     private static final byte DELTA = 2;
     private static final int FRAMING_BYTES = 48;
 
@@ -26,14 +27,19 @@ public final class OplogRun {
     private final ProposalSink sink;
 
     /** Starts a run with its first entry and the document that the entry wrote. */
-    public OplogRun(long term, Change.DocumentRow first, Optional<PostImage> after) {
+    public OplogRun(long term, int ticks, Change.DocumentRow first, Optional<PostImage> after) {
         header = first.shared();
         sink = new ProposalSink(header.size()
                 + first.key().size()
                 + first.update().map(RawDocument::size).orElse(0)
                 + (after.orElse(null) instanceof PostImage.Whole(var document) ? document.size() : 0)
                 + FRAMING_BYTES);
-        sink.raw(VERSION);
+        if (ticks == 1) {
+            sink.raw(VERSION);
+        } else {
+            sink.raw(SEPARATE_VERSION);
+            sink.number(ticks);
+        }
         sink.number(term);
         sink.document(header);
         append(first, after);
@@ -83,22 +89,30 @@ public final class OplogRun {
      * @param images reads a base image by its ID
      */
     public static List<OplogRow> decode(long time, int last, byte[] stored, UnaryOperator<byte[]> images) {
-        if (stored[0] != VERSION) {
+        if (stored[0] != VERSION && stored[0] != SEPARATE_VERSION) {
             return List.of(OplogRow.decode(time, last, stored));
         }
         ProposalSource source = new ProposalSource(stored);
-        var _ = source.raw();
+        int ticks = source.raw() == VERSION ? 1 : (int) source.number();
         long term = source.number();
         OplogRow.Header shared = OplogRow.Header.of(source.document());
         List<OplogRow> rows = new ArrayList<>();
         while (source.hasMore()) {
-            rows.add(new OplogRow(time, 0, term, header(shared, source), postImage(source, images), source.optional()));
+            rows.add(new OplogRow(
+                    time, ticks, 0, term, header(shared, source), postImage(source, images), source.optional()));
         }
         for (int i = 0; i < rows.size(); i++) {
             OplogRow row = rows.get(i);
             rows.set(
                     i,
-                    new OplogRow(time, last + 1 - rows.size() + i, term, row.header(), row.postImage(), row.before()));
+                    new OplogRow(
+                            time,
+                            ticks,
+                            last + 1 - rows.size() + i,
+                            term,
+                            row.header(),
+                            row.postImage(),
+                            row.before()));
         }
         return rows;
     }

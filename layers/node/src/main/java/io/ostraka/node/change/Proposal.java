@@ -27,4 +27,9 @@ public record Proposal(long reading, List<Change> changes) {
         }
         return false;
     }
+
+    /** Returns how many consecutive cluster times the proposal occupies. It takes effect at the last. */
+    public int ticks() {
+        return !changes.isEmpty() && changes.getLast() instanceof Change.SeparateEntries(var count) ? count : 1;
+    }
 }

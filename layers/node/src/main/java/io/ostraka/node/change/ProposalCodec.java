@@ -30,6 +30,7 @@ public final class ProposalCodec {
     private static final byte PUT_OWN_TIME = 15;
     private static final byte EVENT_STEP = 16;
     private static final byte PATCH_RECORD = 17;
+    private static final byte SEPARATE_ENTRIES = 18;
 
     private ProposalCodec() {}
 
@@ -95,6 +96,7 @@ public final class ProposalCodec {
                 case Change.DeleteRecord _,
                         Change.Count _,
                         Change.EventStep _,
+                        Change.SeparateEntries _,
                         Change.OfCatalog _,
                         Change.TruncateOplog _,
                         Change.RedoLease _ -> 64;
@@ -148,6 +150,10 @@ public final class ProposalCodec {
             case Change.EventStep(var step) -> {
                 sink.raw(EVENT_STEP);
                 sink.number(step);
+            }
+            case Change.SeparateEntries(var count) -> {
+                sink.raw(SEPARATE_ENTRIES);
+                sink.number(count);
             }
             case Change.Count count -> {
                 sink.raw(COUNT);
@@ -232,6 +238,7 @@ public final class ProposalCodec {
             case PATCH_RECORD ->
                 new Change.PatchRecord(ident(source), id(source), source.bytes(), (int) source.signed());
             case EVENT_STEP -> new Change.EventStep((int) source.number());
+            case SEPARATE_ENTRIES -> new Change.SeparateEntries((int) source.number());
             case DELETE_RECORD -> new Change.DeleteRecord(ident(source), id(source));
             case PUT_ENTRY, PUT_EXACT_ENTRY, DELETE_EXACT_ENTRY -> {
                 int index = ident(source);

@@ -140,7 +140,7 @@ public final class OplogTruncator implements Runnable {
         long now = parts.clock().wallMillis();
         long upTo = 0;
         long bytes = 0;
-        long proposals = 0;
+        long entries = 0;
         try (View view = parts.views().open();
                 OplogReader reader = new OplogReader(view, 0, 0);
                 var images = new OplogImages.Released(view.store())) {
@@ -162,18 +162,18 @@ public final class OplogTruncator implements Runnable {
                             || Long.compareUnsigned(upTo, needed) >= 0) {
                         break;
                     }
-                    proposals++;
+                    entries += row.get().ticks();
                 }
                 bytes += reader.bytes();
             }
         }
-        if (proposals == 0) {
+        if (entries == 0) {
             return;
         }
         upTo = Long.compareUnsigned(upTo, needed) < 0 ? upTo : needed;
         LockSet locks = parts.terms().current().locks().begin();
         ChangeList changes = parts.changes();
-        changes.truncateOplog(upTo, proposals, bytes);
+        changes.truncateOplog(upTo, entries, bytes);
         parts.proposer().propose(locks, changes, operation);
         LogEvent.log(LOG.atInfo(), 20_000_014, "Truncated the oplog by {bytes} bytes", bytes);
     }

@@ -70,12 +70,22 @@ public final class Oplog implements ShownCollection {
         @Override
         public Walk<Stored> records(boolean backwards) {
             return backwards
-                    ? new Proposals(OplogReader.backwards(view, bounds.high()), bounds, true)
+                    ? new EntryScan(OplogReader.backwards(view, proposalTime(bounds.high())), bounds, true)
                     : from(bounds.low());
         }
 
+        /** Returns the time of the first proposal that can have an entry at this time. */
+        private long proposalTime(long time) {
+            if (Long.compareUnsigned(time, view.time()) >= 0) {
+                return time;
+            }
+            try (OplogReader reader = new OplogReader(view, time, 0)) {
+                return reader.next().map(OplogRow::time).orElse(time);
+            }
+        }
+
         private Walk<Stored> from(long time) {
-            return new Proposals(new OplogReader(view, time, 0), bounds, false);
+            return new EntryScan(new OplogReader(view, time, 0), new TimeBounds(time, bounds.high()), false);
         }
 
         @Override
@@ -86,7 +96,9 @@ public final class Oplog implements ShownCollection {
 
         @Override
         public boolean isThere(RecordId id) {
-            return Long.compareUnsigned(time(id), view.oplogFrom()) >= 0;
+            // The entries of the oldest proposal can precede its own time.
+            return Long.compareUnsigned(time(id), view.oplogFrom()) >= 0
+                    || fetch(id).isPresent();
         }
 
         @Override
@@ -109,15 +121,15 @@ public final class Oplog implements ShownCollection {
         }
     }
 
-    /** Proposals one by one. */
-    private static final class Proposals implements TailedSource.Walk<TailedSource.Stored> {
+    /** Groups rows into entries. */
+    private static final class EntryScan implements TailedSource.Walk<TailedSource.Stored> {
         private final OplogReader reader;
         private final TimeBounds bounds;
         private final boolean backwards;
         private Optional<OplogRow> ahead = Optional.empty();
         private boolean begun;
 
-        Proposals(OplogReader reader, TimeBounds bounds, boolean backwards) {
+        EntryScan(OplogReader reader, TimeBounds bounds, boolean backwards) {
             this.reader = reader;
             this.bounds = bounds;
             this.backwards = backwards;
@@ -127,15 +139,17 @@ public final class Oplog implements ShownCollection {
         public TailedSource.Stored next() {
             if (!begun) {
                 begun = true;
-                ahead = reader.next();
+                do {
+                    ahead = reader.next();
+                } while (ahead.isPresent() && bounds.isBeyond(ahead.get().entryTime(), !backwards));
             }
-            if (ahead.isEmpty() || bounds.isBeyond(ahead.get().time(), backwards)) {
+            if (ahead.isEmpty() || bounds.isBeyond(ahead.get().entryTime(), backwards)) {
                 ahead = Optional.empty();
                 return null;
             }
-            long time = ahead.get().time();
+            long time = ahead.get().entryTime();
             List<OplogRow> rows = new ArrayList<>();
-            while (ahead.isPresent() && ahead.get().time() == time) {
+            while (ahead.isPresent() && ahead.get().entryTime() == time) {
                 rows.add(ahead.get());
                 ahead = reader.next();
             }

@@ -15,8 +15,7 @@ import org.bson.BsonInt64;
 import org.bson.BsonTimestamp;
 
 /**
- * A proposal as an entry of {@code local.oplog.rs}: that of its only row, or an {@code applyOps} of several, which is also what
- * a transaction is.
+ * An entry of {@code local.oplog.rs}: one row, or an {@code applyOps} of a batch or transaction.
  */
 final class OplogEntry {
     private static final long FORMAT = 2;
@@ -27,7 +26,7 @@ final class OplogEntry {
 
     private OplogEntry() {}
 
-    /** @param rows of one proposal, in order; at least one */
+    /** @param rows with one entry time, in order; at least one */
     static RawDocument of(List<OplogRow> rows) {
         OplogRow first = rows.getFirst();
         Optional<OplogRow.Statement> statement = first.header().statement();
@@ -41,8 +40,11 @@ final class OplogEntry {
             statement.ifPresent(of -> entry.put("stmtId", of.number()));
         } else {
             together(entry, rows);
+            if (rows.stream().allMatch(row -> row.header().moved())) {
+                entry.put("fromMigrate", true);
+            }
         }
-        entry.put("ts", new BsonTimestamp(first.time()))
+        entry.put("ts", new BsonTimestamp(first.entryTime()))
                 .put("t", first.term())
                 .put("v", FORMAT)
                 .put("wall", new BsonDateTime(first.header().wallMillis()));

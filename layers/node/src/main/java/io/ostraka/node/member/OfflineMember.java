@@ -104,15 +104,15 @@ public final class OfflineMember implements AutoCloseable {
         try (View view = views.open();
                 OplogReader reader = new OplogReader(view, 0, 0);
                 var images = new OplogImages.Released(view.store())) {
-            long proposals = view.oplogTotals().documents();
+            long entries = view.oplogTotals().documents();
             long bytes = view.oplogTotals().bytes() - images.bytesBefore(-1);
             for (Optional<OplogRow> row = reader.next(); row.isPresent(); row = reader.next()) {
-                proposals -= row.get().number() == 0 ? 1 : 0;
+                entries -= row.get().number() == 0 ? row.get().ticks() : 0;
                 bytes -= reader.bytes();
             }
             changes.truncateOplog(
                     Long.compareUnsigned(oplogStart, view.oplogFrom()) > 0 ? oplogStart : view.oplogFrom(),
-                    proposals,
+                    entries,
                     bytes);
         }
         parts().proposer().propose(parts().terms().current().locks().begin(), changes, operation);

@@ -106,6 +106,7 @@ final class EventLog implements AutoCloseable {
         return new Entry(
                 new OplogRow(
                         current.commitTime(),
+                        row.ticks(),
                         segmentBase + segmentRead++,
                         row.term(),
                         row.header(),

@@ -63,6 +63,12 @@ public final class ChangeList {
     private Optional<ProposalCodec.Draft> draft = Optional.empty();
     private int drafted;
     private int pendingStep;
+    private int documentRows;
+    private boolean editsDocuments;
+
+    /** Whether a row belongs to a transaction, a command or the server's metadata. */
+    private boolean needsOneEntry;
+
     private boolean ofTransaction;
     private boolean addsUserData;
     private boolean addsMetadata;
@@ -421,12 +427,12 @@ public final class ChangeList {
     /**
      * Forgets rows below a cluster time.
      *
-     * @param proposals that have those rows
+     * @param entries the entries of {@code local.oplog.rs} that show those rows
      * @param size of the rows
      */
-    public void truncateOplog(long time, long proposals, long size) {
+    public void truncateOplog(long time, long entries, long size) {
         changes.add(new Change.TruncateOplog(time));
-        add(new Change.Count(Change.OPLOG, new DocumentSum(-proposals, -size, 0), DocumentSum.NONE));
+        add(new Change.Count(Change.OPLOG, new DocumentSum(-entries, -size, 0), DocumentSum.NONE));
     }
 
     public void lease(Change.RedoLease lease) {
@@ -434,6 +440,7 @@ public final class ChangeList {
     }
 
     private void row(OplogRow.Header header) {
+        needsOneEntry = true;
         markStep();
         changes.add(new Change.Row(header.toRaw(), -1, Optional.empty()));
         bytes += 256;
@@ -454,6 +461,10 @@ public final class ChangeList {
         bytes += 128
                 + image.map(RawDocument::size).orElse(0)
                 + update.map(RawDocument::size).orElse(0);
+        documentRows++;
+        editsDocuments |= kind != OplogRow.Kind.INSERT;
+        needsOneEntry |= isMetadata(collection)
+                || (statement.isPresent() && statement.get().number() == OplogRow.Statement.OF_TRANSACTION);
         if (headers.isPresent()) {
             changes.add(new Change.DocumentRow(
                     headers.get().of(collection, kind, statement),
@@ -595,6 +606,9 @@ public final class ChangeList {
     /** Returns the encoded proposal. */
     public byte[] encode(long reading) {
         List<Change> all = logged();
+        if (versioned && documentRows > 1 && editsDocuments && !needsOneEntry && !ofTransaction && !moved) {
+            all.add(new Change.SeparateEntries(documentRows));
+        }
         Optional<ProposalCodec.Draft> begun = draft;
         draft = Optional.empty();
         byte[] encoded = begun.map(each -> each.finish(reading, all.subList(drafted, all.size())))

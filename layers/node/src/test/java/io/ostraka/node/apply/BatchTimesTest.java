@@ -89,6 +89,16 @@ class BatchTimesTest {
         assertThat(machine.apply(prefix.entries())).containsExactly(30L, 31L);
     }
 
+    @Test
+    void aRestoreOmitsAProposalUnlessItReachesItsLastEntry() {
+        Change three = new Change.SeparateEntries(3);
+        RedoRecord record = new RedoRecord(10, 36, List.of(entry(20, three), entry(25), entry(30, three)));
+        assertThat(record.upTo(31)).isEmpty();
+        RedoRecord prefix = record.upTo(35).orElseThrow();
+        assertThat(prefix.time()).isEqualTo(33);
+        assertThat(machine.apply(prefix.entries())).containsExactly(32L, 33L);
+    }
+
     private long countAt(long time) {
         try (View view = new Views(engine, machine).at(time).orElseThrow()) {
             return view.totals(COLLECTION).documents();
@@ -103,8 +113,8 @@ class BatchTimesTest {
                 ProposalCodec.encode(new Proposal(
                         reading,
                         Stream.concat(
-                                        Stream.of(changes),
-                                        Stream.of(new Change.Count(1, new DocumentSum(1, 0, 0), DocumentSum.NONE)))
+                                        Stream.of(new Change.Count(1, new DocumentSum(1, 0, 0), DocumentSum.NONE)),
+                                        Stream.of(changes))
                                 .toList())));
     }
 }

@@ -52,6 +52,7 @@ class ProposalCodecTest {
                         new Change.DeleteEntry(4, key, RecordId.of(7), false),
                         new Change.DeleteEntry(4, key, RecordId.of(7), true),
                         new Change.EventStep(300),
+                        new Change.SeparateEntries(300),
                         new Change.DeleteRecord(3, RecordId.of(9)),
                         new Change.Count(
                                 3, new DocumentSum(-1, 2, Long.MIN_VALUE), new DocumentSum(Long.MAX_VALUE, 0, -7)),

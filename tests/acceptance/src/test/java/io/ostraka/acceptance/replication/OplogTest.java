@@ -149,6 +149,35 @@ class OplogTest {
     }
 
     @Test
+    void bulkUpdatesAndDeletesHaveAnEntryPerDocument() {
+        List<Document> keys =
+                IntStream.range(0, 1_500).mapToObj(i -> new Document("_id", i)).toList();
+        things.insertMany(keys);
+        BsonTimestamp before = last();
+        things.updateMany(new Document(), set("a", 1));
+        things.deleteMany(new Document());
+        MongoCollection<Document> oplog = oplog(client);
+        List<Document> entries = oplog.find(gt("ts", before)).into(new ArrayList<>());
+        List<BsonTimestamp> times = each(entries, entry -> entry.get("ts", BsonTimestamp.class));
+        assertThat(times).hasSize(3_000).isSorted().doesNotHaveDuplicates();
+        assertThat(each(entries.subList(0, 1_500), entry -> entry.get("o2"))).isEqualTo(keys);
+        assertThat(each(entries.subList(1_500, 3_000), entry -> entry.get("o"))).isEqualTo(keys);
+        assertThat(oplog.estimatedDocumentCount()).isEqualTo(oplog.countDocuments());
+
+        assertThat(oplog.find(eq("ts", times.get(7)))).containsExactly(entries.get(7));
+        assertThat(oplog.find(lte("ts", times.get(7)))
+                        .sort(new Document("$natural", -1))
+                        .limit(2))
+                .containsExactly(entries.get(7), entries.get(6));
+        try (MongoCursor<Document> tail = oplog.find(gt("ts", times.get(7)))
+                .cursorType(CursorType.Tailable)
+                .batchSize(97)
+                .cursor()) {
+            entries.subList(8, 3_000).forEach(entry -> assertThat(tail.next()).isEqualTo(entry));
+        }
+    }
+
+    @Test
     void timesAreSoughtAndNotScanned() {
         things.insertOne(new Document("_id", -1));
         BsonTimestamp from = last();
@@ -239,12 +268,12 @@ class OplogTest {
             for (int i = 0; i < 3; i++) {
                 try (MongoClient member = members.direct(i)) {
                     MongoCollection<Document> oplog = oplog(member).withReadPreference(ReadPreference.nearest());
-                    Awaiting.await(() -> oplog.countDocuments(eq("o.applyOps.0.op", "u")) == 1);
+                    Awaiting.await(() -> oplog.countDocuments(and(eq("ns", "d.things"), eq("op", "u"))) == 30);
                     shown.add(oplog.find(Filters.or(Filters.regex("ns", "^d\\."), eq("o.applyOps.ns", "d.things")))
                             .into(new ArrayList<>()));
                 }
             }
-            assertThat(shown.getFirst()).hasSize(32);
+            assertThat(shown.getFirst()).hasSize(61);
             assertThat(shown.get(1)).isEqualTo(shown.getFirst());
             assertThat(shown.get(2)).isEqualTo(shown.getFirst());
             assertThat(shown.getFirst().getLast().getLong("t")).isPositive();

@@ -8,8 +8,6 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.NamespaceKind;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.change.Change;
-import io.ostraka.node.change.ProposalCodec;
-import io.ostraka.replication.LogEntry;
 import io.ostraka.sharding.catalog.Changelog;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
 import java.util.List;
@@ -46,17 +44,9 @@ record DdlStep(BsonTimestamp time, Kind kind, String name, String namespace, Bso
     static void scan(Manifest manifest, Manifest.Part part, Consumer<DdlStep> steps) {
         boolean config = part.shard().equals(ShardId.CONFIG.name());
         var _ = manifest.redo(part).scan(0, part.log().bytes(), RedoFile.START, record -> {
-            List<LogEntry> applied = record.entries().stream()
-                    .filter(entry -> entry.proposalTerm() == entry.position().term())
-                    .toList();
-            long time = record.time() - applied.size();
-            for (LogEntry entry : applied) {
-                read(
-                        new BsonTimestamp(++time),
-                        ProposalCodec.decode(entry.proposal()).changes(),
-                        config,
-                        steps);
-            }
+            record.applied()
+                    .forEach(each ->
+                            read(new BsonTimestamp(each.time()), each.proposal().changes(), config, steps));
             return true;
         });
     }
