@@ -108,7 +108,9 @@ public final class SchemaFailure {
     }
 
     private static List<String> missing(List<String> names, RawDocument document) {
-        return names.stream().filter(name -> document.find(name) == null).toList();
+        return names.stream()
+                .filter(name -> !new PropertyPath(document, name).exists())
+                .toList();
     }
 
     private static BsonDocument bound(Schema.Bound bound, Subject subject) {
@@ -142,8 +144,13 @@ public final class SchemaFailure {
         BsonArray broken = new BsonArray();
         properties.schemas().forEach((name, schema) -> {
             RawCursor found = document.find(name);
+            PropertyPath path = new PropertyPath(document, name);
             if (found != null && !MATCHER.meets(schema, Subject.of(found))) {
                 broken.add(property(name, schema, found));
+            } else if (!MATCHER.meetsIfPresent(schema, path)) {
+                // Reports the first value that fails.
+                var _ = path.anyMatch(value ->
+                        !MATCHER.meets(schema, Subject.of(value)) && broken.add(property(name, schema, value)));
             }
         });
         return named(properties).append("propertiesNotSatisfied", broken);
@@ -197,7 +204,7 @@ public final class SchemaFailure {
     private static BsonDocument dependencies(Schema.Dependencies dependencies, Subject subject) {
         BsonArray failing = new BsonArray();
         dependencies.byField().forEach((field, dependency) -> {
-            if (subject.document().find(field) == null || MATCHER.meets(dependency, subject)) {
+            if (!new PropertyPath(subject.document(), field).exists() || MATCHER.meets(dependency, subject)) {
                 return;
             }
             BsonDocument entry = new BsonDocument("conditionalProperty", new BsonString(field));

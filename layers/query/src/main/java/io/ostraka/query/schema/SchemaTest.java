@@ -133,7 +133,9 @@ public final class SchemaTest {
                 !subject.isObject()
                         || schemas.entrySet().stream().allMatch(each -> {
                             RawCursor found = subject.document().find(each.getKey());
-                            return found == null || meets(each.getValue(), Subject.of(found));
+                            return (found == null || meets(each.getValue(), Subject.of(found)))
+                                    && meetsIfPresent(
+                                            each.getValue(), new PropertyPath(subject.document(), each.getKey()));
                         });
             case Schema.PatternProperties(var named) -> !subject.isObject() || eachNamed(named, subject.document());
             case Schema.AdditionalProperties additional ->
@@ -141,7 +143,7 @@ public final class SchemaTest {
             case Schema.Dependencies(var byField) ->
                 !subject.isObject()
                         || byField.entrySet().stream()
-                                .allMatch(each -> subject.document().find(each.getKey()) == null
+                                .allMatch(each -> !new PropertyPath(subject.document(), each.getKey()).exists()
                                         || meets(each.getValue(), subject));
             case Schema.UniqueItems() ->
                 !subject.isArray() || StoredValues.test(subject.document(), true, () -> isUnique(subject.document()));
@@ -158,6 +160,46 @@ public final class SchemaTest {
             case Schema.Not(var schema) -> !meets(schema, subject);
             case Schema.Encrypted() ->
                 subject.type() == BINARY && subject.value().asBinary().getType() == ENCRYPTED;
+        };
+    }
+
+    boolean meetsIfPresent(Schema schema, PropertyPath path) {
+        return !path.anyMatch(_ -> true) || meetsAt(schema, path);
+    }
+
+    /** As in a filter, each keyword can be met by a different value of the path. */
+    private boolean meetsAt(Schema schema, PropertyPath path) {
+        checkpoint.run();
+        return schema.rules().stream().allMatch(rule -> switch (rule) {
+            case Schema.AllOf(var schemas) -> schemas.stream().allMatch(each -> meetsAt(each, path));
+            case Schema.AnyOf(var schemas) -> schemas.stream().anyMatch(each -> meetsAt(each, path));
+            case Schema.OneOf(var schemas) ->
+                schemas.stream().filter(each -> meetsAt(each, path)).count() == 1;
+            case Schema.Not(var inner) -> !meetsAt(inner, path);
+            default ->
+                !path.anyMatch(value -> restricts(rule, value))
+                        || path.anyMatch(value -> restricts(rule, value) && meets(rule, Subject.of(value)));
+        });
+    }
+
+    /** Whether the keyword applies to values of this type. */
+    private static boolean restricts(Schema.Rule rule, RawCursor value) {
+        return switch (rule) {
+            case Schema.Bound _, Schema.MultipleOf _ -> value.isNumber();
+            case Schema.Matches _ -> value.typeByte() == STRING;
+            case Schema.Size size ->
+                switch (size.count()) {
+                    case CHARACTERS -> value.typeByte() == STRING;
+                    case ITEMS -> value.isArray();
+                    case PROPERTIES -> value.isDocument();
+                };
+            case Schema.Required _,
+                    Schema.Properties _,
+                    Schema.PatternProperties _,
+                    Schema.AdditionalProperties _,
+                    Schema.Dependencies _ -> value.isDocument();
+            case Schema.UniqueItems _, Schema.Items _, Schema.ItemsAt _, Schema.AdditionalItems _ -> value.isArray();
+            default -> true;
         };
     }
 
@@ -236,7 +278,7 @@ public final class SchemaTest {
 
     private static boolean hasAll(RawDocument document, List<String> names) {
         for (String name : names) {
-            if (document.find(name) == null) {
+            if (!new PropertyPath(document, name).exists()) {
                 return false;
             }
         }
