@@ -23,11 +23,14 @@ import java.util.function.BiFunction;
  * at their end, which makes several of one that no client would take.
  */
 public final class EventPipeline {
-    /** An event larger than this is split, into fragments that are not. */
+    /** An event larger than this is split, at field boundaries. */
     public static final int MAX_EVENT_BYTES = 16 << 20;
 
     /** What stands in a fragment beside its fields: the token, which part it is, and the frame. */
     private static final int FRAGMENT_BYTES = 4 << 10;
+
+    /** A field of this size, such as the largest document, gets a fragment of its own. */
+    private static final int MAX_FIELD_BYTES = MAX_EVENT_BYTES + (16 << 10);
 
     static final String SPLIT = "$changeStreamSplitLargeEvent";
 
@@ -139,7 +142,7 @@ public final class EventPipeline {
             if (field.nameEquals("_id")) {
                 continue;
             }
-            if (field.elementSize() > MAX_EVENT_BYTES - FRAGMENT_BYTES) {
+            if (field.elementSize() > MAX_FIELD_BYTES) {
                 throw BSON_OBJECT_TOO_LARGE
                         .because(
                                 "Cannot split the change event: field '%s' has %d bytes, too many for one fragment. "

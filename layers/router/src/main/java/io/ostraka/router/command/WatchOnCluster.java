@@ -67,7 +67,7 @@ final class WatchOnCluster {
         boolean here = watched.after() == ChangeStreamRequest.After.LOOKUP;
         Optional<BiFunction<RawDocument, Operation, List<RawDocument>>> finish =
                 here ? Optional.of((event, reader) -> rest.apply(withDocument(event, reader))) : Optional.empty();
-        OpenCursor stream = streams.open(request, watched, here ? List.of() : stages, finish, operation);
+        OpenCursor stream = streams.open(request, watched, stages, finish, operation);
         BatchReply batch = BatchReply.first(request.namespace(), request.firstBatch());
         return services.cursors().open(stream, request.namespace(), batch, false, false, operation);
     }

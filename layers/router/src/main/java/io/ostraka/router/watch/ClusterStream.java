@@ -41,7 +41,8 @@ public final class ClusterStream implements OpenCursor {
 
     private final List<ShardFeed> feeds;
     private final Opener opener;
-    private final BiFunction<RawDocument, Operation, List<RawDocument>> finish;
+    private final Optional<BiFunction<RawDocument, Operation, List<RawDocument>>> finish;
+    private final EventAssembler assembler = new EventAssembler();
     private final ResumeToken start;
     private final Deque<RawDocument> pending = new ArrayDeque<>();
     private ResumeToken taken;
@@ -54,13 +55,13 @@ public final class ClusterStream implements OpenCursor {
     /**
      * @param feeds one of each shard, and one of the list of shards
      * @param opener for shards that are added
-     * @param finish what is left to do with each event here
+     * @param finish what is left to do with each event here; empty if the shards run all stages
      * @param start where the stream begins; nothing up to there is shown
      */
     ClusterStream(
             List<ShardFeed> feeds,
             Opener opener,
-            BiFunction<RawDocument, Operation, List<RawDocument>> finish,
+            Optional<BiFunction<RawDocument, Operation, List<RawDocument>>> finish,
             ResumeToken start) {
         this.feeds = new ArrayList<>(feeds);
         this.opener = opener;
@@ -118,13 +119,17 @@ public final class ClusterStream implements OpenCursor {
                 pending.remove();
                 reached = ResumeToken.of(event.find("_id").document());
             }
-            reached = max(reached, taken);
+            if (!assembler.isIncomplete()) {
+                reached = max(reached, taken);
+            }
             if (ended || batch.isFull()) {
                 return true;
             }
             Optional<ShardFeed> first = first();
             if (first.isEmpty()) {
-                reached = max(reached, bound());
+                if (!assembler.isIncomplete()) {
+                    reached = max(reached, bound());
+                }
                 return false;
             }
             take(first.get(), operation);
@@ -140,7 +145,7 @@ public final class ClusterStream implements OpenCursor {
         return feeds.stream()
                 .map(feed -> feed.next()
                         .map(token -> ResumeToken.highWater(token.time() - 1))
-                        .orElseGet(feed::reached))
+                        .orElseGet(() -> finish.isPresent() ? feed.reached().whole() : feed.reached()))
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
     }
@@ -177,11 +182,23 @@ public final class ClusterStream implements OpenCursor {
             return; // the stream ended there with an event that the client's stages left out
         }
         from.poll();
-        for (RawDocument part : finish.apply(event, operation)) {
+        for (RawDocument part : finished(event, operation)) {
             if (ResumeToken.of(part.find("_id").document()).compareTo(start) > 0) {
                 pending.add(part);
             }
         }
+    }
+
+    private List<RawDocument> finished(RawDocument event, Operation operation) {
+        if (finish.isEmpty()) {
+            return List.of(event);
+        }
+        // The client's fragments differ from the shard's, whose tokens it must not see.
+        taken = taken.whole();
+        return assembler
+                .add(event)
+                .map(whole -> finish.get().apply(whole, operation))
+                .orElse(List.of());
     }
 
     /** A shard was added or removed. Everything any shard had before that has been taken. */
@@ -263,7 +280,8 @@ public final class ClusterStream implements OpenCursor {
 
     @Override
     public long bufferedBytes() {
-        return pending.stream().mapToLong(RawDocument::size).sum()
+        return assembler.bufferedBytes()
+                + pending.stream().mapToLong(RawDocument::size).sum()
                 + feeds.stream().mapToLong(ShardFeed::bufferedBytes).sum();
     }
 }

@@ -44,7 +44,7 @@ public final class OpenStreams {
     /**
      * Opens a client's stream.
      *
-     * @param stages of the client's pipeline that each shard runs
+     * @param stages of the client's pipeline that each shard runs, unless {@code finish} does
      * @param finish what is left to do with each event here; empty where the shards do all of it
      */
     public ClusterStream open(
@@ -65,13 +65,17 @@ public final class OpenStreams {
             throw INVALID_RESUME_TOKEN.because(
                     "Bad resume token: it is from a replica set, not from this sharded cluster. Use startAtOperationTime.");
         }
-        Opening opening = new Opening(request, stages, finish.isPresent(), operation);
+        Opening opening = new Opening(
+                request,
+                finish.isPresent() ? List.of(EventAssembler.SPLIT_STAGE) : stages,
+                finish.isPresent(),
+                operation);
         List<ShardFeed> feeds = new ArrayList<>();
         try {
             // This first: a shard that is added after the list was read is in the stream of its changes.
             feeds.addAll(opening.open(Set.of(Shards.CATALOG), start, now));
             feeds.addAll(opening.open(shards(start, operation), start, now));
-            return new ClusterStream(feeds, opening::added, finish.orElse((event, _) -> List.of(event)), start);
+            return new ClusterStream(feeds, opening::added, finish, start);
         } catch (RuntimeException failed) {
             feeds.forEach(ShardFeed::close);
             throw failed;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.MongoException;
 import com.mongodb.MongoNamespace;
+import com.mongodb.client.ChangeStreamIterable;
 import com.mongodb.client.MongoChangeStreamCursor;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
@@ -24,6 +25,7 @@ import io.ostraka.acceptance.support.SharedCluster;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.BsonDocument;
 import org.bson.Document;
@@ -233,6 +235,35 @@ class ChangeStreamImagesTest {
                                 BsonDocument.parse("{$changeStreamSplitLargeEvent: {}}"),
                                 BsonDocument.parse("{$match: {}}")))
                         .cursor());
+    }
+
+    @ParameterizedTest
+    @EnumSource(Through.class)
+    void anUpdateOfALargeValueIsSplitOrProjectedAfterTheLookup(Through through) {
+        MongoCollection<Document> things = withImages("lookup", through);
+        things.insertOne(new Document("_id", 1).append("text", "x".repeat(9 << 20)));
+        Function<String, ChangeStreamIterable<Document>> watch =
+                stage -> things.watch(List.of(BsonDocument.parse(stage)))
+                        .fullDocument(FullDocument.UPDATE_LOOKUP)
+                        .fullDocumentBeforeChange(FullDocumentBeforeChange.REQUIRED);
+        BsonDocument start;
+        try (var small = watch.apply("{$project: {operationType: 1}}").cursor()) {
+            things.insertOne(new Document("_id", 2));
+            things.updateOne(eq("_id", 1), set("text", "y".repeat(9 << 20)));
+            things.deleteOne(eq("_id", 2));
+            start = small.next().getResumeToken();
+            assertThat(small.next().getOperationTypeString()).isEqualTo("update");
+        }
+        var split = watch.apply("{$changeStreamSplitLargeEvent: {}}");
+        try (var cursor = split.resumeAfter(start).cursor()) {
+            assertThat(cursor.next().getSplitEvent()).isEqualTo(new SplitEvent(1, 3));
+            assertThat(cursor.next().getSplitEvent()).isEqualTo(new SplitEvent(2, 3));
+            start = cursor.getResumeToken();
+        }
+        try (var cursor = split.resumeAfter(start).cursor()) {
+            assertThat(cursor.next().getSplitEvent()).isEqualTo(new SplitEvent(3, 3));
+            assertThat(cursor.next().getOperationTypeString()).isEqualTo("delete");
+        }
     }
 
     @ParameterizedTest
