@@ -24,6 +24,7 @@ final class FailPoint {
             long blockMillis,
             boolean closeConnection,
             OptionalLong errorCode,
+            Optional<String> errorMessage,
             RawDocument errorExtraInfo,
             Optional<List<String>> errorLabels,
             Optional<RawDocument> writeConcernError) {
@@ -48,6 +49,7 @@ final class FailPoint {
                     blocks ? Math.min(millis.getAsLong(), MAX_BLOCK_MILLIS) : 0,
                     data.bool("closeConnection", write),
                     data.wholeNumber(write ? "failBeforeCommitExceptionCode" : "errorCode"),
+                    data.string("errmsg"),
                     data.document("errorExtraInfo").orElse(RawDocument.EMPTY),
                     data.has("errorLabels") ? Optional.of(strings(data, "errorLabels")) : Optional.empty(),
                     data.document("writeConcernError"));

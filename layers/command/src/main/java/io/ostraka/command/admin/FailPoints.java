@@ -22,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -114,7 +114,7 @@ public final class FailPoints {
                 return timedOut();
             }
             boolean retryableWrite = request.find("txnNumber") != null && request.find("autocommit") == null;
-            return retryableWrite ? write() : proceed();
+            return retryableWrite && active.containsKey(RETRYABLE_WRITE) ? write() : proceed();
         }
 
         private Reply proceed() throws IOException {
@@ -174,15 +174,27 @@ public final class FailPoints {
         }
 
         private Reply write() throws IOException {
-            Optional<FailPoint.Settings> before =
-                    fire(RETRYABLE_WRITE, settings -> settings.errorCode().isPresent());
-            if (before.isPresent()) {
-                disturbConnection(before.get());
-                return error(RETRYABLE_WRITE, before.get(), this::labels);
+            WriteStatements statements = new WriteStatements(message);
+            List<Integer> commits = statements.commitStarts();
+            for (int start : commits) {
+                Optional<FailPoint.Settings> before =
+                        fire(RETRYABLE_WRITE, settings -> settings.errorCode().isPresent());
+                if (before.isPresent()) {
+                    if (start > 0) {
+                        var _ = inner.run(statements.first(start), client, killed);
+                    }
+                    disturbConnection(before.get());
+                    return error(RETRYABLE_WRITE, before.get(), this::labels);
+                }
             }
             Reply reply = proceed();
-            Optional<FailPoint.Settings> after = fire(
-                    RETRYABLE_WRITE, settings -> settings.errorCode().isEmpty() && isFirstExecution(reply.whole()));
+            IntPredicate executed = statements.executedBy(reply.whole());
+            Optional<FailPoint.Settings> after = Optional.empty();
+            for (int start : commits) {
+                Optional<FailPoint.Settings> fired =
+                        fire(RETRYABLE_WRITE, settings -> settings.errorCode().isEmpty() && executed.test(start));
+                after = after.or(() -> fired);
+            }
             if (after.isPresent()) {
                 disturbConnection(after.get());
             }
@@ -213,10 +225,6 @@ public final class FailPoints {
         }
     }
 
-    private static boolean isFirstExecution(RawDocument reply) {
-        return Stream.of("code", "retriedStmtId", "retriedStmtIds").allMatch(field -> reply.find(field) == null);
-    }
-
     private static boolean hasTimeLimit(RawDocument command) {
         return command.get("maxTimeMS") instanceof BsonNumber millis && millis.longValue() > 0;
     }
@@ -232,8 +240,8 @@ public final class FailPoints {
     private static Reply error(String name, FailPoint.Settings settings, Function<ErrorCode, List<String>> labels) {
         CommandException error = ErrorCode.location(
                         (int) settings.errorCode().orElse(ErrorCode.INTERNAL_ERROR.number()),
-                        "Failing command via '%s' failpoint",
-                        name)
+                        "%s",
+                        settings.errorMessage().orElse("Failing command via '" + name + "' failpoint"))
                 .with(settings.errorExtraInfo().toBson());
         return labeled(error.toReply(), settings.errorLabels().orElseGet(() -> labels.apply(error.code())));
     }

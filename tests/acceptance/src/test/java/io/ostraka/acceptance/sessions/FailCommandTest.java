@@ -17,13 +17,16 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.UpdateOneModel;
 import com.mongodb.event.CommandListener;
 import com.mongodb.event.CommandStartedEvent;
 import io.ostraka.acceptance.node.OneNode;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -199,7 +202,7 @@ class FailCommandTest {
     @Test
     void changeStreamResumesAfterAFailedGetMore() {
         try (var stream = things.watch().cursor()) {
-            once("failGetMoreAfterCursorCheckout", "{errorCode: 6, closeConnection: false}");
+            once("failGetMoreAfterCursorCheckout", "{errorCode: 6, errmsg: 'x', closeConnection: false}");
             things.insertOne(new Document("_id", 2));
             var event = stream.next();
             assertThat(event.getFullDocument()).containsEntry("_id", 2);
@@ -218,6 +221,29 @@ class FailCommandTest {
         things.updateOne(eq("_id", 1), inc("n", 1));
         assertThat(sent("update")).isEqualTo(2);
         assertThat(things.find().first()).containsEntry("n", 1);
+    }
+
+    @Test
+    void skipCountsStatementsAndGroupsOfInserts() {
+        failAfter(
+                1,
+                () -> things.insertMany(IntStream.range(0, 60)
+                        .mapToObj(_ -> new Document("a", "x".repeat(10_000)))
+                        .toList()));
+        assertThat(things.countDocuments()).isEqualTo(1 + 27);
+        failAfter(3, () -> things.bulkWrite(Collections.nCopies(6, new UpdateOneModel<>(eq("_id", 1), inc("n", 1)))));
+        assertThat(things.find(eq("_id", 1)).first()).containsEntry("n", 3);
+    }
+
+    private void failAfter(int commits, Runnable write) {
+        Document command = Document.parse(
+                "{configureFailPoint: 'onPrimaryTransactionalWrite', data: {failBeforeCommitExceptionCode: 1}}");
+        admin.runCommand(command.append("mode", new Document("skip", commits)));
+        try {
+            assertThatThrownBy(write::run).isInstanceOf(MongoSocketException.class);
+        } finally {
+            admin.runCommand(command.append("mode", "off"));
+        }
     }
 
     @Test
