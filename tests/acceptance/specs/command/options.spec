@@ -29,3 +29,8 @@ differs Administrative commands that MongoDB rejects
 when { listCollections: 1, nameOnly: true, filter: { "options.collation.version": "57.1", "options.validationLevel": { $exists: false } } }
 docs
   { name: "checked", type: "collection" }
+
+when admin { getParameter: 1, quiet: 1, unknown: 1 }
+then { quiet: false }
+when admin { getParameter: 1, unknown: 1 }
+fails InvalidOptions

@@ -87,6 +87,12 @@ differs Errors of sharding commands
   { clearJumboFlag: "DB.plain", find: { k: 1 } } -> fails NamespaceNotSharded
 
   { dataSize: "DB.a", keyPattern: { k: 1 }, min: { k: 1 }, max: { k: 4 } } -> { numObjects: 3 }
-differs Errors of sharding commands
-  { splitVector: "DB.a", keyPattern: { k: 1 }, min: { k: { $minKey: 1 } }, max: { k: { $maxKey: 1 } }, force: true } -> fails CommandNotFound
+  { splitVector: "DB.a", keyPattern: { k: 1 }, min: { k: { $minKey: 1 } }, max: { k: { $maxKey: 1 } }, force: true } -> fails IllegalOperation
   { splitChunk: "DB.a" } -> fails CommandNotFound
+
+when { insert: "unsplit", documents: [{ _id: 1 }, { _id: 2 }, { _id: 3 }, { _id: 4 }] }
+then { n: 4 }
+when { splitVector: "spec_sharding_chunks.unsplit", keyPattern: { _id: 1 }, force: true }
+then { splitKeys: [{ _id: 3 }] }
+when { splitVector: "spec_sharding_chunks.absent", keyPattern: { _id: 1 }, force: true }
+fails NamespaceNotFound

@@ -49,7 +49,7 @@ final class ParameterCommands {
             return reply;
         }
         for (String name : named(fields)) {
-            reply.put(name, shown(parameters.get(name), details));
+            parameters.get(name).ifPresent(value -> reply.put(name, shown(value, details)));
         }
         if (reply.isEmpty()) {
             throw INVALID_OPTIONS.because("no option found to get");

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -49,13 +50,7 @@ public final class Parameters {
 
         /** Creates a number that is accepted for MongoDB's tools, with a warning. */
         public static Parameter withoutEffect(String name, long initial, long min, long max, String reason) {
-            return number(
-                    name,
-                    initial,
-                    min,
-                    max,
-                    _ -> LogEvent.log(
-                            LOG.atWarn(), 20_001_006, "Parameter {name} has no effect: {reason}", name, reason));
+            return number(name, initial, min, max, _ -> warnWithoutEffect(name, reason));
         }
 
         /** Creates an integer parameter with bounds. */
@@ -147,32 +142,33 @@ public final class Parameters {
                 Parameter.fixed("enableTestCommands", BsonBoolean.FALSE),
                 Parameter.fixed("featureCompatibilityVersion", new BsonDocument("version", new BsonString("8.0"))),
                 Parameter.fixed("maxBSONDepth", new BsonInt32(180)),
+                Parameter.flag("quiet", false, _ -> warnWithoutEffect("quiet", "use the log verbosity settings")),
                 Parameter.fixed("requireApiVersion", BsonBoolean.FALSE));
     }
 
-    BsonValue get(String name) {
-        return known(name, "no option found to get").get().get();
+    Optional<BsonValue> get(String name) {
+        return Optional.ofNullable(byName.get(name))
+                .map(parameter -> parameter.get().get());
     }
 
     /** Sets a parameter and returns its previous value. */
     BsonValue set(String name, BsonValue value) {
-        Parameter parameter =
-                known(name, "attempted to set unrecognized parameter [" + name + "], use help:true to see options ");
+        Parameter parameter = byName.get(name);
+        if (parameter == null) {
+            throw INVALID_OPTIONS.because(
+                    "attempted to set unrecognized parameter [%s], use help:true to see options ", name);
+        }
         BsonValue before = parameter.get().get();
         BsonValue stored = parameter.set().apply(value);
         LogEvent.log(LOG.atInfo(), 20_000_070, "Parameter {name} is now {stored}, was {before}", name, stored, before);
         return before;
     }
 
-    private Parameter known(String name, String otherwise) {
-        Parameter parameter = byName.get(name);
-        if (parameter == null) {
-            throw INVALID_OPTIONS.because(otherwise);
-        }
-        return parameter;
-    }
-
     Collection<Parameter> all() {
         return byName.values();
+    }
+
+    private static void warnWithoutEffect(String name, String reason) {
+        LogEvent.log(LOG.atWarn(), 20_001_006, "Parameter {name} has no effect: {reason}", name, reason);
     }
 }

@@ -1,10 +1,12 @@
 package io.ostraka.router.command;
 
+import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.spec.DiagnosticSpecs;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -34,8 +36,8 @@ import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
- * {@code collStats}, {@code dbStats}, {@code dataSize} and {@code validate}: what the shards say of their parts, and the
- * sum of it.
+ * {@code collStats}, {@code dbStats}, {@code dataSize}, {@code splitVector} and {@code validate}: what the shards say of
+ * their parts, and the sum of it.
  */
 final class StatsCommands {
     private static final Set<String> SUMMED_OF_COLLECTIONS =
@@ -67,6 +69,10 @@ final class StatsCommands {
                         .withParser(
                                 fields -> Namespace.parse(fields.ignoreUnknown().ownString()))
                         .handleRaw(this::dataSize),
+                ShardingSpecs.SPLIT_VECTOR
+                        .withParser(
+                                fields -> Namespace.parse(fields.ignoreUnknown().ownString()))
+                        .handleRaw(this::splitVector),
                 DiagnosticSpecs.DB_STATS
                         .withParser(fields -> fields.ignoreUnknown().database())
                         .handleRaw(this::ofDatabase),
@@ -259,6 +265,24 @@ final class StatsCommands {
                 });
             });
             return RawDocument.of(reply);
+        });
+    }
+
+    private RawDocument splitVector(Namespace namespace, Operation operation) {
+        if (!namespace.database().equals(operation.database())) {
+            throw ILLEGAL_OPERATION.because("Performing splitVector across dbs isn't supported via mongos");
+        }
+        if (ConfigPassage.concerns(namespace.database())) {
+            return config.run(operation, true);
+        }
+        return services.retry().run(namespace, operation, routing -> {
+            if (routing.isSharded() && routing.shards().size() > 1) {
+                throw ILLEGAL_OPERATION.because(
+                        "Cannot run splitVector on '%s' through a router: the collection is on several shards. Run it on each shard.",
+                        namespace);
+            }
+            return RawDocument.of(
+                    ask(namespace, routing, operation).values().iterator().next());
         });
     }
 
