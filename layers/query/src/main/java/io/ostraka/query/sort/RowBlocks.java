@@ -2,8 +2,6 @@ package io.ostraka.query.sort;
 
 import io.ostraka.core.bson.Bytes;
 import io.ostraka.query.run.SpillSpace;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
@@ -30,34 +28,41 @@ final class RowBlocks implements Iterator<KeyedRuns.Row> {
 
     /** Writes the rows and returns the size of the largest. A row that exceeds a block gets its own. */
     static int write(Iterator<KeyedRuns.Row> rows, SpillSpace.Writer writer, Runnable checkpoint) {
-        ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
+        byte[] block = new byte[BLOCK_BYTES];
+        int used = 0;
         int largest = 0;
         while (rows.hasNext()) {
             KeyedRuns.Row row = rows.next();
             int size = HEADER_BYTES + row.key().length + row.value().length;
             largest = Math.max(largest, size);
-            if (size > block.remaining()) {
+            if (used + size > BLOCK_BYTES) {
                 checkpoint.run();
-                flush(block, writer);
+                flush(block, used, writer);
+                used = 0;
             }
-            ByteBuffer target = size > BLOCK_BYTES ? ByteBuffer.allocate(size) : block;
-            target.order(ByteOrder.LITTLE_ENDIAN)
-                    .putInt(row.key().length)
-                    .putInt(row.value().length)
-                    .put(row.key())
-                    .put(row.value());
             if (size > BLOCK_BYTES) {
-                writer.add(target.array());
+                byte[] own = new byte[size];
+                put(row, own, 0);
+                writer.add(own);
+            } else {
+                put(row, block, used);
+                used += size;
             }
         }
-        flush(block, writer);
+        flush(block, used, writer);
         return largest;
     }
 
-    private static void flush(ByteBuffer block, SpillSpace.Writer writer) {
-        if (block.position() > 0) {
-            writer.add(Arrays.copyOf(block.array(), block.position()));
-            block.clear();
+    private static void put(KeyedRuns.Row row, byte[] block, int at) {
+        Bytes.putInt(block, at, row.key().length);
+        Bytes.putInt(block, at + Integer.BYTES, row.value().length);
+        System.arraycopy(row.key(), 0, block, at + HEADER_BYTES, row.key().length);
+        System.arraycopy(row.value(), 0, block, at + HEADER_BYTES + row.key().length, row.value().length);
+    }
+
+    private static void flush(byte[] block, int used, SpillSpace.Writer writer) {
+        if (used > 0) {
+            writer.add(Arrays.copyOf(block, used));
         }
     }
 
