@@ -26,6 +26,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -48,6 +49,9 @@ final class ServerConnection {
     /** Copying a larger reply costs more than two extra writes. */
     private static final int UNCOPIED_FROM = 256 << 10;
 
+    /** Tools ask for the version with OP_QUERY before they choose a protocol. */
+    private static final Set<String> BUILD_INFO = Set.of("buildInfo", "buildinfo");
+
     private static final int PROGRESS_BYTES = 128 << 10;
 
     /** While others wait for a message's memory, only about 4.5 Mbit/s counts as progress. */
@@ -67,6 +71,9 @@ final class ServerConnection {
     private final Map<Integer, CompletableFuture<CommandException>> running = new ConcurrentHashMap<>();
 
     private volatile Client client;
+
+    /** The next {@code getMore} of an exhaust cursor. It runs as a new request, with its own memory reservations. */
+    private Optional<Incoming> repeated = Optional.empty();
 
     /** The request owned by the reading thread, or null. */
     private volatile IncomingRequest current;
@@ -161,7 +168,8 @@ final class ServerConnection {
                         : lacksAuthentication() ? MemoryBudget.Use.UNAUTHENTICATED : MemoryBudget.Use.CLIENT_REQUESTS,
                 client.ofCluster() && !handshake.get().exclusive());
         try {
-            Optional<Incoming> incoming = limits.read(current, link, client);
+            Optional<Incoming> incoming = repeated.isPresent() ? repeated : limits.read(current, link, client);
+            repeated = Optional.empty();
             return incoming.isPresent() && current.memory().call(() -> take(incoming.get()));
         } finally {
             if (current != null) {
@@ -226,8 +234,12 @@ final class ServerConnection {
             Reply reply = run(asked, new CompletableFuture<>());
             next = StreamedHello.next(asked, reply);
             if (!asked.has(Message.MORE_TO_COME)) {
-                int flags = next.isPresent() ? Message.MORE_TO_COME : 0;
                 int id = nextId();
+                if (ExhaustCursor.continues(asked, reply)) {
+                    repeated = Optional.of(new Incoming.Msg(
+                            new Message(id, 0, asked.flags(), asked.body(), asked.sequences()), msg.compressor()));
+                }
+                int flags = next.isPresent() || repeated.isPresent() ? Message.MORE_TO_COME : 0;
                 send(id, answers, flags, reply, msg.compressor());
                 answers = id; // each further one answers the one before
             }
@@ -246,7 +258,7 @@ final class ServerConnection {
     private void answerLegacy(Incoming.LegacyCommand legacy) throws IOException {
         String name = legacy.message().body().firstName();
         RawDocument reply;
-        if (name != null && StreamedHello.NAMES.contains(name)) {
+        if (name != null && (StreamedHello.NAMES.contains(name) || BUILD_INFO.contains(name))) {
             reply = run(legacy.message(), new CompletableFuture<>()).whole();
         } else {
             reply = RawDocument.of(UNSUPPORTED_OP_QUERY_COMMAND

@@ -1,0 +1,36 @@
+package io.ostraka.wire.server;
+
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.memory.RequestMemory;
+import io.ostraka.wire.message.Message;
+import io.ostraka.wire.message.Reply;
+import org.bson.BsonInt64;
+import org.jspecify.annotations.NullMarked;
+
+/** Decides whether the next batch of a cursor follows without another {@code getMore}. */
+@NullMarked
+final class ExhaustCursor {
+
+    private ExhaustCursor() {}
+
+    /**
+     * Whether the server repeats the request. An empty batch ends the stream, so that an idle tailable cursor does not spin.
+     * The repeated request is not charged to the memory budget, so it must be small.
+     */
+    static boolean continues(Message request, Reply reply) {
+        if (!request.has(Message.EXHAUST_ALLOWED)
+                || !"getMore".equals(request.body().firstName())
+                || request.body().array().length > RequestMemory.EXEMPT_BYTES) {
+            return false;
+        }
+        RawCursor cursor = reply.said().find("cursor");
+        if (cursor == null) {
+            return false;
+        }
+        RawCursor batch = cursor.document().find("nextBatch");
+        return batch != null
+                && !batch.document().isEmpty()
+                && cursor.document().get("id") instanceof BsonInt64 id
+                && id.getValue() != 0;
+    }
+}
