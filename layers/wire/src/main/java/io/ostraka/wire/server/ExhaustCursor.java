@@ -1,9 +1,14 @@
 package io.ostraka.wire.server;
 
+import static java.util.Objects.requireNonNull;
+
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.wire.message.Message;
 import io.ostraka.wire.message.Reply;
+import java.util.List;
 import org.bson.BsonInt64;
 import org.jspecify.annotations.NullMarked;
 
@@ -32,5 +37,21 @@ final class ExhaustCursor {
                 && !batch.document().isEmpty()
                 && cursor.document().get("id") instanceof BsonInt64 id
                 && id.getValue() != 0;
+    }
+
+    /** Returns the request that kills the cursor of a {@code getMore}. A driver ends a stream only by disconnecting. */
+    static Message kill(Message getMore) {
+        RawDocument body = getMore.body();
+        RawBuilder kill = new RawBuilder().value("killCursors", requireNonNull(body.find("collection")));
+        kill.openArray("cursors")
+                .value("0", requireNonNull(body.find("getMore")))
+                .close();
+        for (String name : List.of("lsid", "$db")) {
+            RawCursor field = body.find(name);
+            if (field != null) {
+                kill.element(field);
+            }
+        }
+        return Message.of(getMore.requestId(), kill.build());
     }
 }

@@ -240,7 +240,14 @@ final class ServerConnection {
                             new Message(id, 0, asked.flags(), asked.body(), asked.sequences()), msg.compressor()));
                 }
                 int flags = next.isPresent() || repeated.isPresent() ? Message.MORE_TO_COME : 0;
-                send(id, answers, flags, reply, msg.compressor());
+                try {
+                    send(id, answers, flags, reply, msg.compressor());
+                } catch (IOException disconnected) {
+                    if (repeated.isPresent()) {
+                        var _ = run(ExhaustCursor.kill(asked), new CompletableFuture<>());
+                    }
+                    throw disconnected;
+                }
                 answers = id; // each further one answers the one before
             }
         }

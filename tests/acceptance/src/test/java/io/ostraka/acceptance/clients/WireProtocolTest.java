@@ -2,12 +2,16 @@ package io.ostraka.acceptance.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.acceptance.node.OneNode;
+import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.SharedCluster;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
@@ -17,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Requests that other drivers send, and the Java driver cannot. */
 @ExtendWith(SharedCluster.class)
@@ -81,6 +86,28 @@ class WireProtocolTest {
         Response closed = exhaust(getMore);
         assertThat(closed.flags()).isZero();
         assertThat(closed.body().getString("codeName").getValue()).isEqualTo("CursorNotFound");
+    }
+
+    @Test
+    void disconnectingKillsAStreamingCursor(@TempDir Path directory) throws IOException {
+        try (OneNode node = new OneNode(directory.resolve("data"));
+                var client = node.client()) {
+            socket.close();
+            socket = new Socket(InetAddress.getLoopbackAddress(), node.port());
+            Response first =
+                    exhaust("{aggregate: 1, pipeline: [{$documents: [{a: {$range: [0, 10000]}}]}, {$set: {b: '$a'}},"
+                            + " {$unwind: '$a'}], cursor: {batchSize: 1}, $db: 'd'}");
+            long cursor = first.body().getDocument("cursor").getInt64("id").getValue();
+            Response batch = exhaust(
+                    "{getMore: {$numberLong: '" + cursor + "'}, collection: '$cmd.aggregate', batchSize: 1, $db: 'd'}");
+            assertThat(batch.flags()).isEqualTo(MORE_TO_COME);
+            socket.close();
+            Awaiting.await(() -> client.getDatabase("admin")
+                            .runCommand(new Document("serverStatus", 1))
+                            .getEmbedded(List.of("metrics", "cursor", "open", "total"), Number.class)
+                            .intValue()
+                    == 0);
+        }
     }
 
     private BsonDocument legacy(String command) throws IOException {
