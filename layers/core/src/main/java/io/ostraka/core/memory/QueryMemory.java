@@ -14,6 +14,7 @@ public final class QueryMemory implements AutoCloseable {
     /** Smaller amounts are not reserved while the request runs. */
     private static final long STEP_BYTES = 256 << 10;
 
+    private static final int FEW_ITEMS = 128;
     private static final long HANDSHAKE_BYTES = 48 << 10;
     private static final long EXEMPT_OPERATOR_BYTES = 4 * STEP_BYTES;
 
@@ -50,6 +51,13 @@ public final class QueryMemory implements AutoCloseable {
     /** Lets a parser, which has no operation, end a request that was killed or has timed out. */
     public void checkInterrupted() {
         interruption.run();
+    }
+
+    /** Checks for interruption before planning work on this many items, unless they are few. */
+    public static void checkInterruptedBefore(int items) {
+        if (items > FEW_ITEMS) {
+            current().checkInterrupted();
+        }
     }
 
     /** Waits for room to parse the request. Throws ExceededMemoryLimit at once if it could never fit. */
@@ -108,6 +116,21 @@ public final class QueryMemory implements AutoCloseable {
             }
             expandedBytes = bytes;
         }
+    }
+
+    /** Holds room for an expansion that the request can do without. It leaves half of the operators' share to others. */
+    public synchronized boolean tryHoldExpansion(long bytes) {
+        if (bytes <= expandedBytes || closed) {
+            return true;
+        }
+        long more = Math.max(bytes - expandedBytes, STEP_BYTES);
+        boolean granted =
+                budget.reserved(MemoryBudget.Use.OPERATORS) + more <= budget.limit(MemoryBudget.Use.OPERATORS) / 2
+                        && tryAdd(more);
+        if (granted) {
+            expandedBytes += more;
+        }
+        return granted;
     }
 
     public synchronized long expandedBytes() {

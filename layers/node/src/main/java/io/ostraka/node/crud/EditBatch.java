@@ -19,6 +19,7 @@ import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.DocumentOwnership;
 import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.EditOutcome;
+import io.ostraka.node.write.ProposalKeys;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.UniqueCheck;
 import io.ostraka.node.write.WriteLimits;
@@ -96,7 +97,7 @@ final class EditBatch {
     private final ChangeList changes;
 
     /** The index keys of all images, which are held even if they do not change. */
-    private long keyBytes;
+    private final ProposalKeys heldKeys = new ProposalKeys();
 
     EditBatch(
             WriteParts parts,
@@ -284,12 +285,12 @@ final class EditBatch {
 
     private Image image(CollectionEntry collection, RawDocument document) {
         List<DocumentKeys> keys = parts.indexer().keys(collection, document);
-        keyBytes += DocumentKeys.bytes(keys);
+        heldKeys.add(keys);
         return new Image(document, keys, DocumentOwnership.shardKey(collection, document));
     }
 
     private boolean isFull(long bytes) {
-        return bytes > WriteLimits.PROPOSAL_BYTES || keyBytes > WriteLimits.PROPOSAL_KEY_BYTES;
+        return bytes > WriteLimits.PROPOSAL_BYTES || heldKeys.isFull();
     }
 
     /** Returns a step's records and index entries, for the statements that follow it. */

@@ -20,6 +20,7 @@ import io.ostraka.node.write.DocumentOwnership;
 import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.EditOutcome;
 import io.ostraka.node.write.NewDocument;
+import io.ostraka.node.write.ProposalKeys;
 import io.ostraka.node.write.Proposer;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.UniqueCheck;
@@ -81,7 +82,7 @@ final class EditGroup implements WaitingEdits.Candidate {
     private final List<Edited> edited = new ArrayList<>();
     private int matched;
     private long outputBytes;
-    private long keyBytes;
+    private final ProposalKeys heldKeys = new ProposalKeys();
     private Optional<RawDocument> lastBefore = Optional.empty();
     private Optional<RawDocument> lastAfter = Optional.empty();
 
@@ -140,7 +141,7 @@ final class EditGroup implements WaitingEdits.Candidate {
                     return Result.BLOCKED;
                 }
                 processed.add(each.getKey());
-                if (outputBytes >= WriteLimits.PROPOSAL_BYTES || keyBytes >= WriteLimits.PROPOSAL_KEY_BYTES) {
+                if (outputBytes >= WriteLimits.PROPOSAL_BYTES || heldKeys.isFull()) {
                     break;
                 }
             }
@@ -323,8 +324,8 @@ final class EditGroup implements WaitingEdits.Candidate {
                     parts.indexer().keys(collection, before),
                     after.map(document -> parts.indexer().keys(collection, document))
                             .orElse(List.of())));
-            keyBytes +=
-                    DocumentKeys.bytes(edited.getLast().keysBefore) + DocumentKeys.bytes(edited.getLast().keysAfter);
+            heldKeys.add(edited.getLast().keysBefore);
+            heldKeys.add(edited.getLast().keysAfter);
             outputBytes += after.map(RawDocument::size).orElse(0);
         }
         return true;

@@ -24,6 +24,7 @@ import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.DocumentOwnership;
 import io.ostraka.node.write.EditOutcome;
 import io.ostraka.node.write.InsertOutcome;
+import io.ostraka.node.write.ProposalKeys;
 import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.Term;
 import io.ostraka.node.write.UniqueCheck;
@@ -287,10 +288,10 @@ public final class Inserter {
         private List<Ready> prepare(CollectionEntry collection) {
             List<Ready> group = new ArrayList<>();
             long bytes = 0;
-            long keyBytes = 0;
+            ProposalKeys heldKeys = new ProposalKeys();
             int factor = parts.proposer().bulkFactor();
             while (next < documents.size()
-                    && keyBytes < WriteLimits.PROPOSAL_KEY_BYTES
+                    && !heldKeys.isFull()
                     && !WriteLimits.isInsertFull(group.size(), bytes, factor)) {
                 int index = next++;
                 try {
@@ -298,8 +299,7 @@ public final class Inserter {
                     checkFits(collection, document);
                     parts.validators().check(collection, document, operation);
                     List<DocumentKeys> keys = parts.indexer().keys(collection, document);
-                    keyBytes += DocumentKeys.bytes(keys);
-                    WriteLimits.checkKeyBytes(keyBytes);
+                    heldKeys.add(keys);
                     group.add(new Ready(index, document, keys, DocumentOwnership.shardKey(collection, document)));
                     bytes += document.size();
                 } catch (CommandException refused) {

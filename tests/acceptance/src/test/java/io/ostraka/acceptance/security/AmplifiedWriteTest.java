@@ -139,6 +139,22 @@ class AmplifiedWriteTest {
     }
 
     @Test
+    void concurrentUpdatesShareTheBudgetForKeys() throws Exception {
+        run("{createIndexes: 'shared', indexes: [{key: {a: 1, s: 1}, name: 'k'}]}");
+        String array = join(100, Integer::toString);
+        run("{insert: 'shared', documents: [" + join(400, i -> "{g: " + i % 40 + ", a: [" + array + "]}") + "]}");
+        List<Callable<RawDocument>> updates = IntStream.range(0, 40)
+                .<Callable<RawDocument>>mapToObj(group -> () -> run("{update: 'shared', updates: [{q: {g: " + group
+                        + "}, multi: true, u: {$set: {s: '" + "x".repeat(9_000) + "'}}}]}"))
+                .toList();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Future<RawDocument> reply : threads.invokeAll(updates)) {
+                assertThat(reply.get().get("nModified")).isEqualTo(new BsonInt32(10));
+            }
+        }
+    }
+
+    @Test
     void indexingManyEqualElementsCanTimeOut() throws IOException {
         run("{createIndexes: 'equal', indexes: [{key: {a: 1, s: 1}, name: 'k'}]}");
         assertThat(code(send("{insert: 'equal', maxTimeMS: 500, documents: [{s: '" + TEXT.repeat(5) + "', a: ["
