@@ -3,6 +3,7 @@ package io.ostraka.query.filter;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.ValueTest.Comparison;
 import io.ostraka.query.regex.Pattern;
@@ -61,19 +62,9 @@ public final class FilterBounds {
     public static Bounds of(Filter filter, FieldPath path, ArrayDepth depth) {
         boolean single = depth == ArrayDepth.NONE;
         return switch (filter) {
-            case Filter.And(var all) -> {
-                Bounds bounds = Bounds.ALL;
-                boolean first = true;
-                for (Filter part : all) {
-                    Bounds next = of(part, path, depth);
-                    if (!next.intervals.isAll()) {
-                        bounds = first ? next : both(bounds, next, single);
-                        first = false;
-                    }
-                }
-                yield bounds;
-            }
+            case Filter.And(var all) -> conjunction(all, path, depth);
             case Filter.Or(var any) -> {
+                QueryMemory.checkInterruptedBefore(any.size());
                 List<Interval> all = new ArrayList<>();
                 boolean exact = true;
                 for (Filter part : any) {
@@ -93,6 +84,21 @@ public final class FilterBounds {
                 new Bounds(ExpressionBounds.of(expression, path, single), false);
             case Filter.Nor _, Filter.Schema _, Filter.Text _ -> Bounds.ALL;
         };
+    }
+
+    /** Combines halves, because intersecting many negations one by one takes quadratic time. */
+    private static Bounds conjunction(List<Filter> all, FieldPath path, ArrayDepth depth) {
+        if (all.size() <= 1) {
+            Bounds only = all.isEmpty() ? Bounds.ALL : of(all.getFirst(), path, depth);
+            return only.intervals.isAll() ? Bounds.ALL : only;
+        }
+        QueryMemory.checkInterruptedBefore(all.size());
+        Bounds first = conjunction(all.subList(0, all.size() / 2), path, depth);
+        Bounds second = conjunction(all.subList(all.size() / 2, all.size()), path, depth);
+        if (first.intervals.isAll()) {
+            return second;
+        }
+        return second.intervals.isAll() ? first : both(first, second, depth == ArrayDepth.NONE);
     }
 
     private static Bounds both(Bounds one, Bounds other, boolean single) {
@@ -185,6 +191,7 @@ public final class FilterBounds {
             case ValueTest.AllOf(var all) -> {
                 Bounds bounds = Bounds.ALL;
                 for (ValueTest part : all) {
+                    QueryMemory.checkInterruptedBefore(all.size());
                     bounds = both(bounds, test(part, single), false);
                 }
                 yield all.isEmpty() ? new Bounds(Intervals.NONE, true) : bounds;

@@ -14,6 +14,9 @@ import org.jspecify.annotations.NullMarked;
 public final class Filters {
     private static final Filter NOTHING = new Filter.Always(false);
 
+    /** Splitting an {@code $all} repeats its path for each value wherever the filter is printed. */
+    private static final int MAX_REPEATED_PATH_LENGTH = 8 << 10;
+
     private Filters() {}
 
     /** Returns the conditions that must all hold. */
@@ -35,6 +38,8 @@ public final class Filters {
             case Filter.Or(var any) -> disjunction(any);
             case Filter.Nor(var none) -> negation(disjunction(none));
             case Filter.Always(var matches) -> matches ? Filter.EVERYTHING : NOTHING;
+            case Filter.Field(var path, ValueTest.AllOf(var all))
+            when (long) all.size() * path.text().length() > MAX_REPEATED_PATH_LENGTH -> filter;
             case Filter.Field(var path, ValueTest.AllOf(var all))
             when !all.isEmpty() ->
                 conjunction(all.stream()

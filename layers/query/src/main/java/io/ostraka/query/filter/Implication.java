@@ -70,7 +70,7 @@ public final class Implication {
         }
         FilterBounds.Bounds accepted = bounds(wanted);
         Intervals values = bounds(known).intervals();
-        steps += values.list().size() / 100;
+        steps += (values.list().size() + accepted.intervals().list().size()) / 100;
         return accepted.exact() && accepted.intervals().encloses(values);
     }
 

@@ -131,7 +131,9 @@ final class LookupBatcher implements DocumentStream {
     }
 
     private long waitingBytes() {
-        return ahead.stream().mapToLong(each -> each.document.size()).sum();
+        return ahead.stream()
+                .mapToLong(each -> each.document.sizeWithMetadata())
+                .sum();
     }
 
     private void fetchMatches() {

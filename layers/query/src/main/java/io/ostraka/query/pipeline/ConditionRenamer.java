@@ -18,6 +18,9 @@ final class ConditionRenamer {
     private static final Set<String> LOGICAL = Set.of("$and", "$or", "$nor");
     private static final Set<String> COMPARISONS = Set.of("$eq", "$gt", "$gte", "$lt", "$lte");
 
+    /** Each renamed condition gets a copy of the input field's name. */
+    private static final int MAX_NAME_LENGTH = 128;
+
     private ConditionRenamer() {}
 
     /** Returns empty unless the stage copies each of the condition's fields from a top-level input field. */
@@ -82,6 +85,7 @@ final class ConditionRenamer {
     private static Optional<String> copied(Expression source, String target, String path) {
         return source instanceof Expression.Field field
                         && field.path().length() == 1
+                        && field.path().text().length() <= MAX_NAME_LENGTH
                         && (path.equals(target) || path.startsWith(target + "."))
                 ? Optional.of(field.path().text() + path.substring(target.length()))
                 : Optional.empty();

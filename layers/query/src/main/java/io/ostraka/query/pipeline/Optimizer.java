@@ -1,6 +1,7 @@
 package io.ostraka.query.pipeline;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.QueryMemory;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.Variables;
@@ -20,6 +21,7 @@ import java.util.regex.Pattern;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonRegularExpression;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.NullMarked;
 final class Optimizer {
     private static final Set<String> COMPARING_OPERATORS =
             Set.of("$and", "$or", "$not", "$eq", "$ne", "$gt", "$gte", "$lt", "$lte");
+    private static final Pattern REGEX_GROUP = Pattern.compile("\\(|\\\\[RX]");
     private static final Pattern SYSTEM_VARIABLE = Pattern.compile("\\$\\$[A-Z]");
 
     /** Limits the filters that are copied into the subpipelines of {@code $unionWith}. */
@@ -114,7 +117,14 @@ final class Optimizer {
         // An expression can fail on a document that an earlier stage or condition would have removed.
         int position = stages.size();
         BsonDocument moved = condition;
+        boolean guarded = hasGroupedPattern(condition);
         for (boolean movable = position > 0 && !canFail(condition); movable && position > 0; ) {
+            QueryMemory.current().checkInterrupted();
+            if (guarded
+                    && (stages.get(position - 1) instanceof Stage.Match
+                            || stages.get(position - 1) instanceof Stage.Unwind)) {
+                break;
+            }
             if (copyable
                     && stages.get(position - 1) instanceof Stage.UnionWith union
                     && union.pipeline().size() < MAX_UNION_STAGES
@@ -162,6 +172,20 @@ final class Optimizer {
                                 ? !onlyCompares(field.getValue())
                                 : canFail(field.getValue()))
                 : condition.isArray() && condition.asArray().stream().anyMatch(Optimizer::canFail);
+    }
+
+    /** A repeated group can exceed its memory limit, and the error would reveal a document that a view removes. */
+    private static boolean hasGroupedPattern(BsonValue condition) {
+        return switch (condition) {
+            case BsonRegularExpression regex ->
+                REGEX_GROUP.matcher(regex.getPattern()).find();
+            case BsonDocument document ->
+                (document.get("$regex") instanceof BsonString pattern
+                                && REGEX_GROUP.matcher(pattern.getValue()).find())
+                        || document.values().stream().anyMatch(Optimizer::hasGroupedPattern);
+            case BsonArray array -> array.stream().anyMatch(Optimizer::hasGroupedPattern);
+            default -> false;
+        };
     }
 
     private static boolean onlyCompares(BsonValue expression) {

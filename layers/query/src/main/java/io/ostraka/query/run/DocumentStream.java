@@ -51,7 +51,7 @@ public interface DocumentStream extends AutoCloseable {
                 break;
             }
             batch.add(document);
-            bytes += document.size();
+            bytes += document.sizeWithMetadata();
         }
         return batch;
     }

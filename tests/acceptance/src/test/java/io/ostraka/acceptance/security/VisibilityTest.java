@@ -80,6 +80,23 @@ class VisibilityTest {
 
     @ParameterizedTest
     @MethodSource("servers")
+    void aPatternCannotFailOnADocumentThatAViewRemoves(Server server) {
+        run(
+                server.root,
+                "{insert: 'texts', documents: [{g: [1], v: 'ab'}, {g: [], v: '" + "ab".repeat(1_500_000) + "'}]}");
+        run(server.root, "{create: 'unwound', viewOn: 'texts', pipeline: [{$unwind: '$g'}]}");
+        run(
+                server.root,
+                "{create: 'computed', viewOn: 'texts', pipeline: [{$set: {n: {$size: '$g'}}}, {$match: {n: 1}}]}");
+        String match = "{$match: {v: /^((a)|(b))*$/}}";
+        assertThat(code(server.root, aggregate("texts", match, ""))).isEqualTo(146);
+        for (String view : List.of("unwound", "computed")) {
+            assertThat(rows(server.root, aggregate(view, match, ""))).hasSize(1);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
     void aCollationCannotWidenAView(Server server) {
         for (String view : List.of("acme", "byRole")) {
             for (String template : List.of(
