@@ -2,6 +2,7 @@ package io.ostraka.node.index;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
+import io.ostraka.core.memory.RequestMemory;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -85,7 +86,9 @@ final class KeyScan implements AutoCloseable {
     }
 
     private Task start(long after, long to) {
-        return new Task(to, CompletableFuture.supplyAsync(() -> read(after, to), executor));
+        // The keys are charged to the request, whichever thread computes them.
+        RequestMemory memory = RequestMemory.current();
+        return new Task(to, CompletableFuture.supplyAsync(() -> memory.call(() -> read(after, to)), executor));
     }
 
     /** Stops early if the entries grow large, and reaches beyond {@code to} across a gap in the record numbers. */

@@ -155,6 +155,23 @@ class AmplifiedWriteTest {
     }
 
     @Test
+    void parallelIndexScansShareTheBudget() throws Exception {
+        String large = "{s: '" + TEXT + "', a: [" + join(250, Integer::toString) + "]},";
+        for (int i = 0; i < 12; i++) {
+            run("{insert: 'built" + i + "', documents: [" + large + "{},".repeat(8_200) + large + "]}");
+        }
+        List<Callable<Integer>> builds = IntStream.range(0, 12)
+                .<Callable<Integer>>mapToObj(i -> () ->
+                        code(send("{createIndexes: 'built" + i + "', indexes: [{key: {a: 1, s: 1}, name: 'k'}]}")))
+                .toList();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Future<Integer> result : threads.invokeAll(builds)) {
+                assertThat(result.get()).isIn(0, EXCEEDED_MEMORY_LIMIT);
+            }
+        }
+    }
+
+    @Test
     void indexingManyEqualElementsCanTimeOut() throws IOException {
         run("{createIndexes: 'equal', indexes: [{key: {a: 1, s: 1}, name: 'k'}]}");
         assertThat(code(send("{insert: 'equal', maxTimeMS: 500, documents: [{s: '" + TEXT.repeat(5) + "', a: ["
