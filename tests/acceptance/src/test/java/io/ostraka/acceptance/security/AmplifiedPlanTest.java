@@ -50,19 +50,21 @@ class AmplifiedPlanTest {
 
     @Test
     void allDoesNotRepeatALongPath() throws IOException {
-        assertOneResult(
-                "{$match: {$or: [{a: 1}, {b: 1}], " + NAME + ": {$all: [" + join(5_000, Integer::toString) + "]}}}");
+        String either = "{$match: {$or: [{a: 1}, {b: 1}], ";
+        assertResults(0, either + NAME + ": {$all: [" + "-1,".repeat(5_000) + "]}}}");
+        assertResults(1, either + "a: {$all: [" + "-1,".repeat(10_000) + "]}}}");
     }
 
     @Test
     void conditionsAreNotRenamedToALongPath() throws IOException {
-        assertOneResult(
+        assertResults(
+                1,
                 "{$project: {a: '$" + NAME + "'}}, {$match: {$or: [" + join(5_000, i -> "{'a." + i + "': 1}") + "]}}");
     }
 
     @Test
     void manyNegationsBoundAnIndex() throws IOException {
-        assertOneResult("{$match: {$nor: [" + join(80_000, i -> "{a: " + i + "}") + "]}}");
+        assertResults(1, "{$match: {$nor: [" + join(80_000, i -> "{a: " + i + "}") + "]}}");
     }
 
     @Test
@@ -73,11 +75,11 @@ class AmplifiedPlanTest {
                 .isEqualTo(MAX_TIME_MS_EXPIRED);
     }
 
-    private static void assertOneResult(String stages) throws IOException {
+    private static void assertResults(int count, String stages) throws IOException {
         RawDocument reply = send("{aggregate: 'plans', cursor: {}, pipeline: [" + stages + "]}");
         assertThat(code(reply)).as("%s", reply.get("errmsg")).isZero();
         assertThat(reply.toBson().getDocument("cursor").getArray("firstBatch").size())
-                .isEqualTo(1);
+                .isEqualTo(count);
     }
 
     private static RawDocument send(String json) throws IOException {
