@@ -37,6 +37,7 @@ import io.ostraka.router.command.RoutedStatement;
 import io.ostraka.router.command.SessionKills;
 import io.ostraka.router.command.TransactionsOnCluster;
 import io.ostraka.router.gather.ClusterServices;
+import io.ostraka.router.gather.ConflictQueue;
 import io.ostraka.router.gather.OtherRouters;
 import io.ostraka.router.gather.ReadTimes;
 import io.ostraka.router.gather.RulesOfCluster;
@@ -228,6 +229,7 @@ public final class Router implements AutoCloseable {
         ReadTimes times = new ReadTimes(time, parts.clock(), shards, threads);
         time.refreshWith(times::fetchClusterTime);
         return new ClusterServices(
+                new ConflictQueue(),
                 config,
                 shards,
                 cache,

@@ -59,20 +59,25 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
                 FilterParser.parse(request.query().toBson(), Variables.of(request.let(), services.context(operation)));
         return services.retry().run(namespace, operation, routing -> {
             Routing located = request.upsert() ? services.cache().orCreated(routing, operation) : routing;
-            ConflictBackoff backoff = new ConflictBackoff(services.ids(), operation);
-            while (true) {
-                Optional<RawDocument> reply = modify(request, filter, located, operation);
-                if (reply.isPresent()) {
-                    return reply.get();
+            try (ConflictBackoff backoff = new ConflictBackoff(services, namespace, operation)) {
+                while (true) {
+                    Optional<RawDocument> reply = modify(request, filter, located, backoff, operation);
+                    if (reply.isPresent()) {
+                        return reply.get();
+                    }
+                    backoff.pause();
                 }
-                backoff.pause();
             }
         });
     }
 
     /** Returns empty after a conflict with a concurrent write. */
     private Optional<RawDocument> modify(
-            FindAndModifyRequest request, Filter filter, Routing routing, Operation operation) {
+            FindAndModifyRequest request,
+            Filter filter,
+            Routing routing,
+            ConflictBackoff backoff,
+            Operation operation) {
         if (routing.isNowhere()) {
             return Optional.of(nothing(request));
         }
@@ -81,6 +86,7 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
             return send(toShard(Forward.of(operation), routing, owner.get(), operation), routing, operation);
         }
         Target target = Targeter.of(routing, filter, request.collation());
+        backoff.beforePick(filter);
         Picker.Query query = new Picker.Query(request.query(), filter, request.sort(), request.collation());
         Picker.Pick pick = picker.pick(
                 routing,

@@ -24,6 +24,7 @@ import org.bson.BsonTimestamp;
 
 /** What a router's commands work with. */
 public record ClusterServices(
+        ConflictQueue conflicts,
         ConfigServers config,
         Shards shards,
         RoutingCache cache,

@@ -63,7 +63,7 @@ public final class BatchWriter {
         this.ordered = ordered;
         this.operation = operation;
         this.result = new BatchResult(counts);
-        backoff = new ConflictBackoff(services.ids(), operation);
+        backoff = new ConflictBackoff(services, namespace, operation);
         inserts = new OrderedInserts(services, this::route, operation);
         keyUpdates = new ShardKeyUpdates(services, namespace);
         for (int i = 0; i < statements.size(); i++) {
@@ -72,6 +72,12 @@ public final class BatchWriter {
     }
 
     public RawDocument run() {
+        try (backoff) {
+            return writeAll();
+        }
+    }
+
+    private RawDocument writeAll() {
         routing = located(services.cache().get(namespace, operation));
         while (!pending.isEmpty() && !hasAborted()) {
             operation.checkAlive();
@@ -84,7 +90,7 @@ public final class BatchWriter {
                 next();
             }
             if (pending.size() < before) {
-                backoff.reset();
+                backoff.close();
             }
             if (stale != null) {
                 refresh(pending.size() < before);
