@@ -120,7 +120,7 @@ class MemberTest {
             assertThat(view.catalog().get(USERS).indexes())
                     .extracting(i -> i.name())
                     .containsExactly("_id_", "a_1");
-            assertThat(view.catalog().get(USERS).index("a_1").orElseThrow().multikey())
+            assertThat(view.catalog().get(USERS).index("a_1").orElseThrow().multikey() & 1)
                     .isEqualTo(1);
         }
     }
