@@ -3,16 +3,21 @@ package io.ostraka.server.process;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandDecorator;
 import io.ostraka.command.spec.ShardingSpecs;
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.set.MemberRequests;
 import io.ostraka.node.set.ReplicaSet;
+import io.ostraka.wire.message.ClusterProtocol;
+import io.ostraka.wire.replicaset.RetryPolicy;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
 /** Rejects the requests of other cluster processes that this member must not serve; see decision 45. */
@@ -80,6 +85,10 @@ final class ClusterFence {
         boolean routed = operation.options().shardVersion().isPresent()
                 || operation.options().databaseVersion().isPresent()
                 || (kind == MemberProcess.Kind.SHARD && UNVERSIONED_READS.contains(command));
+        // Routers are accepted with any name in --configdb.
+        if (routed || kind != MemberProcess.Kind.CONFIG) {
+            checkAddressee(operation);
+        }
         if (routed && kind != MemberProcess.Kind.CONFIG && !hasShardIdentity.getAsBoolean()) {
             if (set.group().leadership().isEmpty()) {
                 throw set.notPrimary();
@@ -90,6 +99,19 @@ final class ClusterFence {
                     kind == MemberProcess.Kind.ALONE
                             ? "was started without --shardsvr"
                             : "does not have a shard's data");
+        }
+    }
+
+    /** Another shard's former address can belong to this member, and both shards' versions can be equal. */
+    private void checkAddressee(Operation operation) {
+        if (operation.request().find("$ostraka") instanceof RawCursor protocol
+                && protocol.document().get(ClusterProtocol.REPLICA_SET) instanceof BsonString meant
+                && !meant.getValue().equals(set.name())) {
+            throw ErrorCode.NOT_PRIMARY_OR_SECONDARY
+                    .because(
+                            "A request for replica set '%s' reached a member of '%s'. If the replica set has moved, run sh.addShard() with its new addresses.",
+                            meant.getValue(), set.name())
+                    .with(new BsonDocument(RetryPolicy.DETACHED_FIELD, BsonBoolean.TRUE));
         }
     }
 

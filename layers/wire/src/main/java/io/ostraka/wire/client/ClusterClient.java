@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.bson.BsonArray;
 import org.bson.BsonTimestamp;
 
@@ -67,15 +68,34 @@ public final class ClusterClient implements AutoCloseable {
     /** Fits a socket's send buffer, so an unreachable process cannot delay the sender's other commands. */
     private static final int NON_BLOCKING_SEND_BYTES = 8 << 10;
 
-    private final WaitTimes waits = new WaitTimes();
+    private final WaitTimes waits;
     private final Parts parts;
     private final ReaderThreads readers;
-    private final Map<String, Peer> peers = new ConcurrentHashMap<>();
-    private volatile boolean closed;
+    private final Map<String, Peer> peers;
+    private final AtomicBoolean closed;
+    private final String replicaSet;
 
     public ClusterClient(Parts parts) {
         this.parts = parts;
         this.readers = new ReaderThreads(parts.limits().platformReaders());
+        waits = new WaitTimes();
+        peers = new ConcurrentHashMap<>();
+        closed = new AtomicBoolean();
+        replicaSet = "";
+    }
+
+    private ClusterClient(ClusterClient shared, String replicaSet) {
+        parts = shared.parts;
+        readers = shared.readers;
+        waits = shared.waits;
+        peers = shared.peers;
+        closed = shared.closed;
+        this.replicaSet = replicaSet;
+    }
+
+    /** Returns a client on the same connections, whose requests a member of any other replica set rejects. */
+    public ClusterClient restrictedTo(String name) {
+        return new ClusterClient(this, name);
     }
 
     /**
@@ -283,6 +303,9 @@ public final class ClusterClient implements AutoCloseable {
                 .put("$db", database)
                 .openDocument("$ostraka")
                 .put("v", ClusterProtocol.VERSION);
+        if (!replicaSet.isEmpty()) {
+            all.put(ClusterProtocol.REPLICA_SET, replicaSet);
+        }
         if (user.digest().isPresent()) {
             all.put("user", user.name()).put("db", user.database()).close().putArray(User.ROLES_FIELD, user.roles());
         } else {
@@ -319,7 +342,7 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     private Peer peer(String address) {
-        if (closed) {
+        if (closed.get()) {
             throw SHUTDOWN_IN_PROGRESS.because("this process is shutting down");
         }
         return peers.computeIfAbsent(address, there -> new Peer(there, parts, readers, waits));
@@ -350,7 +373,7 @@ public final class ClusterClient implements AutoCloseable {
     /** Closes all connections; requests that wait end with 6 HostUnreachable. */
     @Override
     public void close() {
-        closed = true;
+        closed.set(true);
         peers.values().forEach(Peer::close);
     }
 }

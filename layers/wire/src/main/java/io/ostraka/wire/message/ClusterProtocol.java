@@ -41,6 +41,9 @@ public final class ClusterProtocol {
 
     public static final String CANCEL = "_ostrakaCancel";
 
+    /** The field in {@code $ostraka} that names the replica set for which a request is meant. Earlier releases ignore it. */
+    public static final String REPLICA_SET = "set";
+
     /** Carries a Raft message between members. */
     public static final String RAFT = "_ostrakaRaft";
 

@@ -44,11 +44,12 @@ public final class ReplicaSetClient {
 
     /** Creates a client for {@code name/host:port,host:port}. Without a name, the first member that replies supplies it. */
     public ReplicaSetClient(ClusterClient client, String connectionString) {
-        this.client = client;
+
         this.connectionString = connectionString;
         hosts = hostsOf(connectionString);
         primary = hosts.getFirst();
         name = connectionString.substring(0, Math.max(0, connectionString.indexOf('/')));
+        this.client = name.isEmpty() ? client : client.restrictedTo(name);
     }
 
     public static List<String> hostsOf(String connectionString) {

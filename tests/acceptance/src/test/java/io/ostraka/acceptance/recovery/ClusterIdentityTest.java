@@ -12,6 +12,7 @@ import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.recovery.LocalMembers.Node;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.core.file.Directories;
 import io.ostraka.server.process.MemberProcess.Kind;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
+import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -249,5 +251,23 @@ class ClusterIdentityTest {
         assertThatThrownBy(() -> new Admin(client).run("{listShards: 1}")).hasMessageContaining("rejoinCluster");
         stale.admin().run("{rejoinCluster: 1, force: true}");
         new Admin(client).run("{listShards: 1}");
+    }
+
+    @Test
+    void aShardAtAnothersAddressDoesNotAnswerForIt() {
+        start(1, 1);
+        Node other = members.start(Kind.SHARD, root.resolve("other"), ChildProcess.freePorts(1), "other");
+        other.admin().run("{replSetInitiate: {}}");
+        new Admin(client).run("{addShard: 'other/" + other.address() + "'}");
+        List.of(config.getFirst(), shard.getFirst(), other).forEach(Node::close);
+        Node moved = members.start(
+                Kind.SHARD, other.directory(), shard.getFirst().process().port(), "other");
+        moved.admin()
+                .run("{replSetReconfig: {_id: 'other', version: 2, members: [{_id: 0, host: '" + moved.address()
+                        + "'}]}, force: true}");
+        assertThatThrownBy(() -> client.getDatabase("d")
+                        .runCommand(
+                                new Document("find", data(client).getNamespace().getCollectionName())))
+                .hasMessageContaining("reached a member of 'other'");
     }
 }

@@ -58,8 +58,11 @@ final class LocalMembers implements AutoCloseable {
     }
 
     Node start(MemberProcess.Kind kind, Path directory, int port) {
-        MemberProcess process = InProcess.start(
-                kind, directory, kind == MemberProcess.Kind.CONFIG ? "config" : "rs", port, resources, 0);
+        return start(kind, directory, port, kind == MemberProcess.Kind.CONFIG ? "config" : "rs");
+    }
+
+    Node start(MemberProcess.Kind kind, Path directory, int port, String replicaSet) {
+        MemberProcess process = InProcess.start(kind, directory, replicaSet, port, resources, 0);
         started.removeIf(node -> node.process().isClosed());
         started.add(new Node(process, ClusterByHand.direct(process.address())));
         return started.getLast();

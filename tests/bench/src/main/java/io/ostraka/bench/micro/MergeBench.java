@@ -75,7 +75,7 @@ public class MergeBench {
         List<ShardCursor> cursors = new ArrayList<>();
         for (int shard = 0; shard < SHARDS; shard++) {
             // All is in the first batches: nobody is asked for more.
-            ReplicaSetClient unasked = new ReplicaSetClient(null, "shard" + shard + "/host:1");
+            ReplicaSetClient unasked = new ReplicaSetClient(null, "shard" + shard + ":1");
             cursors.add(new ShardCursor(new ShardId("shard" + shard), unasked, replies.get(shard)));
         }
         MergedCursor.Shape sorted = new MergedCursor.Shape(Optional.of(order), 0, 0, UnaryOperator.identity(), false);
