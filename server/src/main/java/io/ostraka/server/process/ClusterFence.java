@@ -104,7 +104,8 @@ final class ClusterFence {
 
     /** Another shard's former address can belong to this member, and both shards' versions can be equal. */
     private void checkAddressee(Operation operation) {
-        if (operation.request().find("$ostraka") instanceof RawCursor protocol
+        RawCursor protocol = operation.request().find("$ostraka");
+        if (protocol != null
                 && protocol.document().get(ClusterProtocol.REPLICA_SET) instanceof BsonString meant
                 && !meant.getValue().equals(set.name())) {
             throw ErrorCode.NOT_PRIMARY_OR_SECONDARY
