@@ -16,6 +16,10 @@ when { aggregate: "notes", pipeline: [{ $match: { $text: { $search: "tea" } } },
 docs
   { t: "tea" }
   { t: "tea shop list" }
+when { aggregate: "notes", pipeline: [{ $match: { $text: { $search: "shop" } } }, { $unionWith: { coll: "notes", pipeline: [{ $match: { $text: { $search: "list" } } }] } }, { $project: { s: { $round: [{ $meta: "textScore" }, 2] } } }], cursor: {} }
+docs
+  { _id: 1, s: 0.67 }
+  { _id: 1, s: 0.67 }
 differs Fields named like metadata
 when { find: "notes", filter: { $text: { $search: "tea" } }, projection: { s: { $meta: "textScore" } }, sort: { s: { $meta: "textScore" } }, limit: 1 }
 docs

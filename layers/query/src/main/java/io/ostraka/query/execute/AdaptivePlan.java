@@ -1,5 +1,7 @@
 package io.ostraka.query.execute;
 
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.query.filter.Filters;
 import io.ostraka.query.plan.FindQuery;
@@ -121,7 +123,10 @@ public final class AdaptivePlan implements Source.Walk<Row> {
                 watching = returned.size() < Trial.ROWS_ENOUGH;
                 return row;
             } catch (Switch change) {
-                switchTo(change.winner);
+                switchTo(change.winner.plan());
+                alternatives.onSwitch().accept(change.winner);
+            } catch (CommandException failed) {
+                switchTo(fallback(failed).orElseThrow(() -> failed));
             }
         }
         Row row = remaining-- > 0 ? rows.next() : null;
@@ -131,15 +136,25 @@ public final class AdaptivePlan implements Source.Walk<Row> {
         return row;
     }
 
-    private void switchTo(Trial.Score winner) {
+    /** Returns a plan that takes its order from an index, if a sort that may not spill has exceeded its memory. */
+    private Optional<PlanNode> fallback(CommandException failure) {
+        return failure.code() == ErrorCode.QUERY_EXCEEDED_MEMORY_LIMIT_NO_DISK_USE_ALLOWED && returned.isEmpty()
+                ? alternatives.plans().stream().filter(plan -> !sorts(plan)).findFirst()
+                : Optional.empty();
+    }
+
+    private static boolean sorts(PlanNode plan) {
+        return plan instanceof PlanNode.Sort || plan.children().stream().anyMatch(AdaptivePlan::sorts);
+    }
+
+    private void switchTo(PlanNode plan) {
         watching = false;
         rows.close();
-        rows = opener.apply(winner.plan(), context);
+        rows = opener.apply(plan, context);
         omitted = new HashSet<>(returned);
         if (alternatives.query().limit() > 0) {
             remaining = alternatives.query().limit() - returned.size();
         }
-        alternatives.onSwitch().accept(winner);
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -14,12 +15,17 @@ public final class UnionStream implements DocumentStream {
     private final Stage.UnionWith stage;
     private final DocumentStream input;
     private final RunContext context;
+    private final Set<Metadata> encoded;
     private @Nullable DocumentStream other;
 
     public UnionStream(Stage.UnionWith stage, DocumentStream input, RunContext context) {
         this.stage = stage;
         this.input = input;
         this.context = context;
+        RawDocument last = stage.pipeline().isEmpty()
+                ? RawDocument.EMPTY
+                : stage.pipeline().getLast();
+        encoded = Stage.Tell.NAME.equals(last.firstName()) ? Metadata.named(last.toBson()) : Set.of();
     }
 
     @Override
@@ -31,7 +37,7 @@ public final class UnionStream implements DocumentStream {
             }
         }
         RawDocument next = other().next();
-        return next == null ? null : Metadata.without(next);
+        return next == null ? null : Metadata.decode(Metadata.without(next), encoded);
     }
 
     /** Lets both sides count documents without fetching them. */

@@ -121,7 +121,9 @@ final class Dependencies {
                 if (name.equals("sortBy") && inner.isDocument()) {
                     inner.asDocument().keySet().forEach(this::path);
                 }
-                expression(inner);
+                if (!name.equals("$literal")) {
+                    expression(inner);
+                }
             });
         } else if (value.isArray()) {
             value.asArray().forEach(this::expression);

@@ -99,6 +99,7 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
             }
         }
         tellOfStages(stages);
+        UnionMetadata.request(stages);
         for (int i = 0; i < stages.size() - 1; i++) {
             if (stages.get(i).writes()) {
                 throw STAGE_MUST_BE_LAST.because(
@@ -363,7 +364,8 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
         List<Stage> head = new ArrayList<>(split.shards.stages);
         head.add(new Stage.Tell(sent, false));
         List<Stage> tail = new ArrayList<>(split.router.stages);
-        tail.add(split.mergeOrder.isPresent() ? 1 : 0, new Stage.Tell(sent, true));
+        boolean merges = split.mergeOrder.isPresent() || (!tail.isEmpty() && tail.getFirst() instanceof Stage.Sample);
+        tail.add(merges ? 1 : 0, new Stage.Tell(sent, true));
         return new Split(new Pipeline(head), new Pipeline(tail), split.mergeOrder);
     }
 
@@ -377,7 +379,6 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
                         Stage.Unwind _,
                         Stage.Redact _,
                         Stage.ReplaceRoot _,
-                        Stage.Tell _,
                         Stage.SortKeys _,
                         Stage.Untold _,
                         Stage.FromOutside _,
@@ -421,6 +422,7 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
                         Stage.Merge _,
                         Stage.Out _,
                         Stage.Lookup _,
+                        Stage.Tell _,
                         Stage.UnionWith _ -> {
                     return split(stages.subList(0, cut), stages.subList(cut, stages.size()));
                 }

@@ -116,7 +116,10 @@ final class StageStreams {
             case Stage.Out _, Stage.Merge _ ->
                 throw new IllegalStateException("what writes is run by whoever opens the rest");
             case Stage.Tell(var metadata, var received) ->
-                mapping(input, received ? document -> Metadata.decode(document, metadata) : Metadata::encode);
+                mapping(
+                        input,
+                        document ->
+                                received ? Metadata.decode(document, metadata) : Metadata.encode(document, metadata));
             case Stage.SortKeys(var by) ->
                 mapping(
                         input,
@@ -299,11 +302,13 @@ final class StageStreams {
             }
             RawDocument kept = document;
             if (keepsLot) {
+                // Routers of every release expect a shard's metadata within the drawn document.
+                RawDocument content = sample.part() == Stage.Group.Part.PARTIAL ? Metadata.encode(document) : document;
                 kept = new RawBuilder(document.size() + 64)
                         .put(LOT, lot)
-                        .put(DRAWN, document)
+                        .put(DRAWN, content)
                         .build()
-                        .withMetadata(document.metadata());
+                        .withMetadata(content.metadata());
             }
             lots.add(KeyString.of(lot), kept.compact(), kept.sizeWithMetadata());
         });

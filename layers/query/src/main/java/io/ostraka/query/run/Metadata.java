@@ -15,7 +15,7 @@ import org.bson.BsonValue;
 
 /**
  * A value that {@code $meta} reads. It is attached to the document as {@link RawDocument#metadata}, and becomes a trailing
- * field only on the way from a shard to the router that requested it.
+ * field only on the way from a shard to the router that requested it, or out of a {@code $unionWith}.
  */
 public enum Metadata {
     /** How well the words match; the greatest first. */
@@ -159,6 +159,17 @@ public enum Metadata {
                 .build();
     }
 
+    /** Appends only the metadata that the receiver will decode. */
+    public static RawDocument encode(RawDocument document, Set<Metadata> requested) {
+        RawBuilder encoded = new RawBuilder(document.sizeWithMetadata()).elements(document);
+        for (Metadata each : requested) {
+            if (document.metadata().find(each.field) instanceof RawCursor value) {
+                encoded.element(value);
+            }
+        }
+        return encoded.build();
+    }
+
     /** Reverses {@link #encode}. Of two fields with one name, the first is the user's. */
     public static RawDocument decode(RawDocument encoded, Set<Metadata> requested) {
         if (requested.isEmpty()) {
@@ -173,7 +184,7 @@ public enum Metadata {
             }
         }
         RawBuilder document = new RawBuilder(encoded.size());
-        RawBuilder metadata = new RawBuilder(32);
+        RawBuilder metadata = new RawBuilder(32).elements(encoded.metadata());
         for (RawCursor value = encoded.cursor(); value.next(); ) {
             (offsets.containsValue(value.elementOffset()) ? metadata : document).element(value);
         }

@@ -11,6 +11,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.query.AnyQuery;
 import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.QueryLimits;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
@@ -257,6 +258,18 @@ class PipelineTest {
 
     private static BsonValue rounded(double value) {
         return new BsonDouble(Double.isNaN(value) ? value : Math.rint(value * 1e9) / 1e9);
+    }
+
+    @Test
+    void aSplitSampleSendsMetadataInTheReleasedFormat() {
+        Pipeline.Split split = Pipeline.parse(docs("[{$sample: {size: 1}}, {$set: {s: {$meta: 'textScore'}}}]"))
+                .split();
+        List<RawDocument> sent = reparsed(split.shards())
+                .open(DocumentStream.of(List.of(Metadata.TEXT_SCORE.with(RawDocument.EMPTY, 1.5))), CONTEXT)
+                .toList();
+        assertThat(sent.getFirst().toBson().getDocument("document")).containsOnlyKeys("$textScore");
+        assertThat(split.router().open(DocumentStream.of(sent), CONTEXT).toList())
+                .isEqualTo(docs("[{s: 1.5}]"));
     }
 
     @Test

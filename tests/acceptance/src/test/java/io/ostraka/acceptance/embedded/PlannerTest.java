@@ -196,6 +196,44 @@ class PlannerTest {
     }
 
     @Test
+    void aUnionKeepsTheTextScoresOfBothSides() {
+        run("{insert: 'texts', documents: [{_id: 1, t: 'cat dog'}]}");
+        index("texts", "{t: 'text'}");
+        String search = "{$match: {$text: {$search: 'cat'}}}";
+        Document scored = Document.parse("{_id: 1, t: 'cat dog', score: 0.75}");
+        assertThat(aggregate(
+                        "texts",
+                        search + ", {$unionWith: {coll: 'texts', pipeline: [" + search
+                                + "]}}, {$set: {score: {$meta: 'textScore'}}}",
+                        ""))
+                .containsExactly(scored, scored);
+    }
+
+    @Test
+    void aLiteralIsNotParsedAsAPath() {
+        String text = "$5" + " Sentence.".repeat(300);
+        assertThat(aggregate("c", "{$unwind: '$tags'}, {$group: {_id: {$literal: '" + text + "'}}}", ""))
+                .containsExactly(new Document("_id", text));
+    }
+
+    @Test
+    void anIndexReplacesACachedSortThatMayNotSpill() {
+        insert("wide", 1_020, i -> "k: " + i / 1_000 + ", p: '" + "x".repeat(i / 1_000 << 20) + "'");
+        String limit = "internalQueryMaxBlockingSortMemoryUsageBytes";
+        MongoDatabase admin = client.getDatabase("admin");
+        Object before = admin.runCommand(new Document("setParameter", 1).append(limit, 16 << 20))
+                .get("was");
+        try {
+            String rest = "}}, {$sort: {_id: 1}}, {$unset: 'p'}";
+            assertThat(aggregate("wide", "{$match: {k: 7" + rest, "")).isEmpty();
+            assertThat(aggregate("wide", "{$match: {k: 1" + rest, ", allowDiskUse: false"))
+                    .hasSize(20);
+        } finally {
+            admin.runCommand(new Document("setParameter", 1).append(limit, before));
+        }
+    }
+
+    @Test
     void plainConditionsGuardAnExpression() {
         run("{insert: 'mixed', documents: [{k: 'n', s: '5'}, {k: 't', s: 'x'}]}");
         assertThat(aggregate("mixed", "{$match: {$expr: {$gt: [{$toInt: '$s'}, 1]}, k: 'n'}}", ""))

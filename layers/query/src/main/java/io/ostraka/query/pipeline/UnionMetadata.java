@@ -1,0 +1,65 @@
+package io.ostraka.query.pipeline;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.query.run.Metadata;
+import io.ostraka.query.stage.Stage;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** Makes the subpipeline of a {@code $unionWith} return its text scores or distances, if a later stage reads them. */
+@NullMarked
+final class UnionMetadata {
+    private UnionMetadata() {}
+
+    /** Replaces the affected stages. Their source stays as written, so that a shard can parse it again. */
+    static void request(List<Stage> stages) {
+        if (stages.stream().noneMatch(Stage.UnionWith.class::isInstance)) {
+            return;
+        }
+        Set<Metadata> read = EnumSet.noneOf(Metadata.class);
+        for (int i = stages.size() - 1; i >= 0; i--) {
+            if (!read.isEmpty() && stages.get(i) instanceof Stage.UnionWith union) {
+                stages.set(
+                        i,
+                        union.pipeline().stream()
+                                .findFirst()
+                                .flatMap(UnionMetadata::suppliedBy)
+                                .filter(read::contains)
+                                .map(metadata -> returning(union, metadata))
+                                .orElse(union));
+            }
+            read.addAll(stages.get(i).metadata());
+        }
+    }
+
+    private static Stage.UnionWith returning(Stage.UnionWith union, Metadata metadata) {
+        List<RawDocument> pipeline = new ArrayList<>(union.pipeline());
+        pipeline.add(RawDocument.of(new Stage.Tell(Set.of(metadata), false).toBson()));
+        return new Stage.UnionWith(union.from(), pipeline, union.outer(), union.source());
+    }
+
+    private static Optional<Metadata> suppliedBy(RawDocument stage) {
+        if (stage.get("$match") instanceof BsonDocument filter && searchesText(filter)) {
+            return Optional.of(Metadata.TEXT_SCORE);
+        }
+        return "$geoNear".equals(stage.firstName()) ? Optional.of(Metadata.GEO_NEAR_DISTANCE) : Optional.empty();
+    }
+
+    private static boolean searchesText(BsonValue filter) {
+        return filter instanceof BsonDocument conditions
+                && conditions.entrySet().stream().anyMatch(condition -> switch (condition.getKey()) {
+                    case "$text" -> true;
+                    case "$and", "$or" ->
+                        condition.getValue() instanceof BsonArray parts
+                                && parts.stream().anyMatch(UnionMetadata::searchesText);
+                    default -> false;
+                });
+    }
+}
