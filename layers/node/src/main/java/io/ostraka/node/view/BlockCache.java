@@ -15,10 +15,17 @@ import org.jspecify.annotations.NullMarked;
 final class BlockCache {
 
     private static final int ENTRY_OVERHEAD_BYTES = 256;
+    private static final int FIELD_OVERHEAD_BYTES = 48;
     private static final int MAX_ACCOUNTS = 1_024;
 
     /** A block is cached once for each set of fields, because one unsuitable field must not affect other queries. */
-    record Key(int ident, long block, Set<String> fields, boolean summary) {}
+    record Key(int ident, long block, Set<String> fields, boolean summary) {
+        long bytes() {
+            return fields.stream()
+                    .mapToLong(field -> FIELD_OVERHEAD_BYTES + 2L * field.length())
+                    .sum();
+        }
+    }
 
     /** A block at a version. It has no columns if its documents do not fit into any. */
     record Entry(BlockVersion version, Optional<MeasurementBlock> columns, BlockSummary summary) {
@@ -51,10 +58,12 @@ final class BlockCache {
     }
 
     synchronized void put(Key key, Entry entry) {
-        Entry replaced = entries.put(key, entry);
-        bytes += entry.bytes() - (replaced == null ? 0 : replaced.bytes());
+        Entry replaced = entries.remove(key); // The new key shares its strings with the new columns.
+        entries.put(key, entry);
+        bytes += entry.bytes() + (replaced == null ? key.bytes() : -replaced.bytes());
         while (bytes > capacity) {
-            bytes -= entries.pollFirstEntry().getValue().bytes();
+            Map.Entry<Key, Entry> evicted = entries.pollFirstEntry();
+            bytes -= evicted.getKey().bytes() + evicted.getValue().bytes();
         }
     }
 

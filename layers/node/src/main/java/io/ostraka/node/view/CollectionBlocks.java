@@ -28,7 +28,7 @@ record CollectionBlocks(View view, ReadableCollection collection, boolean counte
     /** If fewer than one in this many record numbers are in use, most blocks would be empty. */
     private static final int MAX_SPARSENESS = 16;
 
-    /** The cache's size does not include its keys. */
+    /** The summaries of a longer path could displace each other from the cache. */
     private static final int MAX_PATH_LENGTH = 128;
 
     private int ident() {

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
 import io.ostraka.acceptance.support.ChildProcess;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.bson.BsonDateTime;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,7 +41,42 @@ class SmallHeapTest {
         groups(5_000_000, 2_048);
     }
 
-    private void groups(int keys, int heapMegabytes) {
+    @Test
+    @Tag("long")
+    @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void evictsCachedColumnsWithLongNames() {
+        withMember(192, database -> {
+            database.runCommand(Document.parse("{create: 'series', timeseries: {timeField: 't'}}"));
+            MongoCollection<Document> series = database.getCollection("series");
+            series.insertMany(IntStream.range(0, 9_000)
+                    .mapToObj(i -> new Document("t", new BsonDateTime(i)))
+                    .toList());
+            for (int i = 0; i < 220; i++) {
+                Document sum = new Document("$sum", "$f" + i + "x".repeat(1 << 20));
+                assertThat(series.aggregate(List.of(new Document("$group", new Document("_id", 1).append("sum", sum))))
+                                .first())
+                        .containsEntry("sum", 0);
+            }
+        });
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void splitVectorReturnsTheKeysThatFitIntoOneReply() {
+        withMember(256, database -> {
+            MongoCollection<Document> things = database.getCollection("things");
+            things.createIndex(new Document("k", 1));
+            for (int i = 0; i < 200; i++) {
+                things.insertOne(new Document("k", i + "x".repeat(100_000)));
+            }
+            Document reply = database.runCommand(
+                    Document.parse("{splitVector: 'heap.things', keyPattern: {k: 1}, maxChunkSizeBytes: 1}"));
+            assertThat(reply.getList("splitKeys", Document.class).size()).isEqualTo(167);
+        });
+    }
+
+    private void withMember(int heapMegabytes, Consumer<MongoDatabase> test) {
         int port = ChildProcess.freePorts(1);
         try (ChildProcess member = ChildProcess.startInHeap(
                         heapMegabytes,
@@ -48,7 +87,14 @@ class SmallHeapTest {
                         "--port",
                         Integer.toString(port));
                 MongoClient client = MongoClients.create("mongodb://127.0.0.1:" + port)) {
-            MongoCollection<Document> things = client.getDatabase("heap").getCollection("things");
+            test.accept(client.getDatabase("heap"));
+            assertThat(member.output()).doesNotContain("OutOfMemoryError");
+        }
+    }
+
+    private void groups(int keys, int heapMegabytes) {
+        withMember(heapMegabytes, database -> {
+            MongoCollection<Document> things = database.getCollection("things");
             for (int i = 0; i < keys / EACH; i++) {
                 things.insertOne(new Document("_id", i));
             }
@@ -62,7 +108,6 @@ class SmallHeapTest {
                     .first();
             assertThat(counted).containsEntry("groups", keys).containsEntry("n", keys);
             assertThat(things.countDocuments()).isEqualTo(keys / EACH);
-            assertThat(member.output()).doesNotContain("OutOfMemoryError");
-        }
+        });
     }
 }

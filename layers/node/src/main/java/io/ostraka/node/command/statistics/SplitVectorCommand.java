@@ -3,6 +3,7 @@ package io.ostraka.node.command.statistics;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
+import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.spec.ShardingSpecs;
@@ -32,9 +33,12 @@ import org.bson.BsonDocument;
  * </pre>
  *
  * Chunks are about half the given size, estimated from the average document size. {@code force} returns the median
- * key. Equal keys are never split.
+ * key. Equal keys are never split. The result ends with the last key that fits into one reply.
  */
 public final class SplitVectorCommand extends DeclaredCommand<SplitVectorCommand.Request> {
+    /** The type and name that precede a key in the reply, at most. */
+    private static final int ELEMENT_BYTES = 9;
+
     record Request(
             Namespace namespace,
             RawDocument keyPattern,
@@ -78,14 +82,14 @@ public final class SplitVectorCommand extends DeclaredCommand<SplitVectorCommand
                     .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns not found: %s", request.namespace()));
             RawBuilder reply = new RawBuilder().openArray("splitKeys");
             int at = 0;
-            for (BsonDocument key : keys(request, opened.view(), entry, operation)) {
-                reply.put(Integer.toString(at++), RawDocument.of(key));
+            for (RawDocument key : keys(request, opened.view(), entry, operation)) {
+                reply.put(Integer.toString(at++), key);
             }
             return reply.close().build();
         }
     }
 
-    private static List<BsonDocument> keys(Request request, View view, ReadableCollection entry, Operation operation) {
+    private static List<RawDocument> keys(Request request, View view, ReadableCollection entry, Operation operation) {
         ShardKey key = KeyWalk.keyOf(entry, ShardKey.parse(request.keyPattern().toBson()));
         byte[] low = request.min()
                 .map(bound -> key.encodeBound(key.completeBound(bound.toBson())))
@@ -118,7 +122,7 @@ public final class SplitVectorCommand extends DeclaredCommand<SplitVectorCommand
     }
 
     /** Returns keys at a fixed interval of documents, without repeats. */
-    private static List<BsonDocument> every(
+    private static List<RawDocument> every(
             long each,
             long maxPoints,
             View view,
@@ -126,9 +130,10 @@ public final class SplitVectorCommand extends DeclaredCommand<SplitVectorCommand
             ShardKey key,
             KeyRange range,
             Operation operation) {
-        List<BsonDocument> points = new ArrayList<>();
+        List<RawDocument> points = new ArrayList<>();
         BsonDocument last = null;
         long count = 0;
+        int bytes = 0;
         try (KeyWalk walk = new KeyWalk(view, entry, key, range)) {
             while (points.size() < maxPoints && walk.next()) {
                 operation.checkAlive();
@@ -137,7 +142,13 @@ public final class SplitVectorCommand extends DeclaredCommand<SplitVectorCommand
                     last = bound;
                 }
                 if (count >= each && !Arrays.equals(key.encodeBound(bound), key.encodeBound(last))) {
-                    points.add(bound);
+                    RawDocument point = RawDocument.of(bound).compact();
+                    bytes += point.size() + ELEMENT_BYTES;
+                    if (bytes > BatchReply.MAX_BYTES && !points.isEmpty()) {
+                        break;
+                    }
+                    operation.memory().reserveReply(bytes);
+                    points.add(point);
                     last = bound;
                     count = 0;
                 }
