@@ -4,8 +4,10 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -17,7 +19,8 @@ public final class ConflictQueue {
     /** A write that takes longer, for instance behind a transaction, no longer delays the next. */
     private static final long TURN_NANOS = 1_000_000_000;
 
-    private static final long MAX_WAIT_NANOS = 60_000_000_000L;
+    private static final int MAX_WAIT_TURNS = 60;
+    private static final int STALLED_TURNS = 2;
 
     /** Writes whose filters require the same values probably compete for the same documents. */
     public record Key(Namespace namespace, int equalitiesHash) {}
@@ -30,15 +33,39 @@ public final class ConflictQueue {
 
     /** Waits for the earlier writes. The caller closes the result when its write has ended. */
     public Turn enter(Key key, Operation operation) {
-        Turn turn = new Turn(key);
-        Turn previous = tails.put(key, turn);
+        return await(key, false, operation).orElseThrow();
+    }
+
+    /** Queues a write that has not conflicted. Returns empty if the queue stalls, since it may need another document. */
+    public Optional<Turn> enterUnlessStalled(Key key, Operation operation) {
+        return await(key, true, operation);
+    }
+
+    private Optional<Turn> await(Key key, boolean mayLeave, Operation operation) {
+        Turn previous;
+        Turn turn;
+        synchronized (this) {
+            previous = tails.get(key);
+            turn = new Turn(key, previous == null ? new AtomicInteger() : previous.timeouts);
+            tails.put(key, turn);
+        }
         try {
-            if (previous != null && operation.waitFor(previous.started, MAX_WAIT_NANOS)) {
-                var _ = operation.waitFor(previous.ended, TURN_NANOS);
+            for (int i = 0; previous != null && i < MAX_WAIT_TURNS; i++) {
+                boolean next = operation.waitFor(previous.started, TURN_NANOS);
+                if (mayLeave && turn.timeouts.get() >= STALLED_TURNS) {
+                    turn.leave();
+                    return Optional.empty();
+                }
+                if (next) {
+                    if (!operation.waitFor(previous.ended, TURN_NANOS)) {
+                        turn.timeouts.incrementAndGet();
+                    }
+                    break;
+                }
             }
-            return turn;
+            return Optional.of(turn);
         } catch (CommandException interrupted) {
-            turn.close();
+            turn.leave();
             throw interrupted;
         } finally {
             turn.started.complete(true);
@@ -51,12 +78,21 @@ public final class ConflictQueue {
         private final CompletableFuture<Boolean> started = new CompletableFuture<>();
         private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
-        private Turn(Key key) {
+        /** How many turns have timed out since a write last ended. The whole queue shares it. */
+        private final AtomicInteger timeouts;
+
+        private Turn(Key key, AtomicInteger timeouts) {
             this.key = key;
+            this.timeouts = timeouts;
         }
 
         @Override
         public void close() {
+            timeouts.set(0);
+            leave();
+        }
+
+        private void leave() {
             tails.remove(key, this);
             ended.complete(true);
         }

@@ -38,7 +38,7 @@ public final class ConflictBackoff implements AutoCloseable {
         key = new ConflictQueue.Key(
                 key.namespace(), FilterBounds.equalities(filter).hashCode());
         if (turn == null && !operation.isInTransaction() && services.conflicts().isContended(key)) {
-            turn = services.conflicts().enter(key, operation);
+            turn = services.conflicts().enterUnlessStalled(key, operation).orElse(null);
         }
     }
 
