@@ -31,17 +31,13 @@ import io.ostraka.storage.directory.DiskReserve;
 import io.ostraka.storage.directory.FolderRefused;
 import io.ostraka.wire.client.ClusterClient;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
@@ -56,7 +52,6 @@ public final class ReplicaSet {
 
     static final Namespace CONFIG = Catalog.SET_CONFIG;
     static final long LOOK_AGAIN_NANOS = 50_000_000;
-    private static final long LOOK_AGAIN_FIRST_NANOS = 1_000_000;
     static final long ASKS_MILLIS = 5_000;
 
     /** What it is made of. */
@@ -301,7 +296,11 @@ public final class ReplicaSet {
             return MemberState.RECOVERING; // its disk failed, or it is closing
         }
         Optional<KnownSet> known = known();
-        if (known.isEmpty()) {
+        // A survivor of a forced reconfiguration keeps the data of its former group until it is resynced.
+        if (known.isEmpty()
+                || raft().filter(raft -> !raft.incarnation()
+                                .equals(parts.machine().applied().incarnation()))
+                        .isPresent()) {
             return MemberState.STARTUP2;
         }
         if (known.get().member(parts.self()).isPresent()) {
@@ -517,45 +516,6 @@ public final class ReplicaSet {
     /** Has the primary write something that changes nothing, so that this member comes to its present time. */
     public void askForNoop(Operation operation) {
         primary().ifPresent(host -> calls.noop(host, bounded(operation)));
-    }
-
-    /**
-     * Waits until enough members have applied a time.
-     *
-     * @param enough told the members that have
-     * @param millis at most so long; 0 for as long as the operation lives
-     * @return whether there are enough
-     */
-    public boolean awaitApplied(long time, Predicate<List<SetConfig.Member>> enough, long millis, Operation operation) {
-        long end = parts.clock().nanos() + millis * 1_000_000;
-        long pause = LOOK_AGAIN_FIRST_NANOS;
-        Set<SetConfig.Member> before = Set.of();
-        while (true) {
-            KnownSet known = known().orElse(null);
-            Set<SetConfig.Member> applied = new LinkedHashSet<>();
-            for (SetConfig.Member member : config().map(SetConfig::members).orElse(List.of())) {
-                boolean self = known == null || parts.self().equals(known.ids().get(member.id()));
-                if (self || before.contains(member) || hasApplied(member, time, operation)) {
-                    applied.add(member);
-                }
-            }
-            if (enough.test(List.copyOf(applied))) {
-                return true;
-            }
-            if (millis > 0 && parts.clock().nanos() - end >= 0) {
-                return false;
-            }
-            operation.sleep(Duration.ofNanos(pause));
-            pause = Math.min(2 * pause, LOOK_AGAIN_NANOS); // most have it within a few milliseconds
-            before = applied;
-        }
-    }
-
-    private boolean hasApplied(SetConfig.Member member, long time, Operation operation) {
-        return probe(member, operation)
-                .map(MemberProbe::status)
-                .map(about -> Long.compareUnsigned(about.getTimestamp("ts").getValue(), time) >= 0)
-                .orElse(false);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
+import io.ostraka.replication.raft.RaftGroup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -131,18 +132,30 @@ public final class SupersededGroups {
         }
     }
 
-    /** Prepares a survivor for the new group, whose checkpoint will replace its data. */
+    /** Prepares a survivor for the new group, whose checkpoint will replace its data. The marker stays until it has joined. */
     synchronized void discardLog() {
         try {
             if (superseded) {
-                Directories.delete(RaftFolder.of(set.parts().folder()));
+                Path directory = RaftFolder.of(set.parts().folder());
+                set.parts().engine().flush(); // A restart can no longer replay the log.
+                for (Path file : Directories.list(directory, "(?!" + FIELD + "$).*")) {
+                    Directories.delete(file);
+                }
+                RaftGroup.allowResync(directory, set.parts().machine().applied().incarnation());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    void clear() {
+    synchronized void clear() {
+        try {
+            if (Files.deleteIfExists(marker(set.parts().folder()))) {
+                Durable.sync(RaftFolder.of(set.parts().folder()));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         superseded = false;
     }
 }

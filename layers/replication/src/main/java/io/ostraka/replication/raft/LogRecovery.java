@@ -1,6 +1,7 @@
 package io.ostraka.replication.raft;
 
 import io.ostraka.core.file.Directories;
+import io.ostraka.core.file.Durable;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.replication.ReplicatedState;
@@ -28,7 +29,13 @@ import org.slf4j.LoggerFactory;
 final class LogRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 
+    private static final String RESYNC_PREFIX = "replaces-";
+
     private LogRecovery() {}
+
+    static void allowResync(Path directory, UUID formerGroup) throws IOException {
+        Durable.replace(directory.resolve(RESYNC_PREFIX + formerGroup), "");
+    }
 
     /**
      * Recovers a group's directory and returns the index of its checkpoint, or -1. Throws {@link RaftFailure} if committed
@@ -42,7 +49,9 @@ final class LogRecovery {
         Log log = inspect(group, checkpointIndex);
         LogPosition applied = state.applied();
         boolean sameGroup = applied.incarnation().equals(incarnation);
-        if (!sameGroup && applied.index() > 0) {
+        if (!sameGroup
+                && applied.index() > 0
+                && !Files.exists(group.resolveSibling(RESYNC_PREFIX + applied.incarnation()))) {
             throw RaftFailure.damaged(group, "does not belong to the store in db/");
         }
         if (log.lastIndex() < requiredIndex(applied, incarnation)) {
@@ -52,7 +61,7 @@ final class LogRecovery {
             throw lostEntries(group, log, ", according to ostraka.applied");
         }
         repair(log);
-        if (checkpoint.isPresent() && applied.index() < checkpointIndex) {
+        if (checkpoint.isPresent() && (!sameGroup || applied.index() < checkpointIndex)) {
             LogEvent.log(
                     LOG.atInfo(),
                     20_000_025,

@@ -34,6 +34,11 @@ public final class RaftControl {
         return election.silence();
     }
 
+    /** Returns the least number of members that store an entry when it commits. */
+    public int majority() {
+        return division.getRaftConf().getCurrentPeers().size() / 2 + 1;
+    }
+
     /** Whether a majority has replied to this leader within twice the election timeout. */
     public boolean reachesMajority() {
         Map<UUID, Long> silence = silence();

@@ -211,13 +211,16 @@ public final class RaftGroup implements ReplicaGroup {
 
     /** Creates a group of one member whose terms continue from an earlier one: drivers ignore a primary whose term went back. */
     public static RaftGroup createAfter(long term, Settings settings, UUID incarnation, RaftMember member) {
-        RaftGroup group = create(settings, incarnation, List.of(member));
         if (term <= 1) {
-            return group;
+            return create(settings, incarnation, List.of(member));
         }
-        group.close();
-        Votes.advanceTerm(settings.folder().resolve(incarnation.toString()), term + 1);
+        new Votes(settings.folder(), incarnation).beginAt(term + 1, member);
         return reopen(settings, incarnation);
+    }
+
+    /** Records that the next group in this directory starts on the data of another, which its first checkpoint replaces. */
+    public static void allowResync(Path directory, UUID formerGroup) throws IOException {
+        LogRecovery.allowResync(directory, formerGroup);
     }
 
     /** Opens a group this member has part in already. */

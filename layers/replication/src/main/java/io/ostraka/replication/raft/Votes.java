@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.UUID;
@@ -122,10 +123,16 @@ final class Votes {
                 "The vote checksum shows that " + file + " is damaged. " + RaftFailure.FILL_AGAIN, cause);
     }
 
-    /** Sets the term of a new, closed group. Ratis has no API for this. */
-    static void advanceTerm(Path groupFolder, long term) {
+    /** Creates a group's directory with its first term, atomically. Ratis has no API for this. */
+    void beginAt(long term, RaftMember maker) {
+        Path staged = file.resolveSibling("group.tmp");
         try {
-            Durable.replace(groupFolder.resolve("current").resolve("raft-meta"), "term=" + term + "\nvotedFor=\n");
+            Path current = Files.createDirectories(staged.resolve("current"));
+            Durable.replace(current.resolve("raft-meta"), "term=" + term + "\nvotedFor=\n");
+            Durable.sync(staged);
+            begin(maker);
+            Files.move(staged, file.resolveSibling(incarnation.toString()), StandardCopyOption.ATOMIC_MOVE);
+            Durable.sync(file.getParent());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

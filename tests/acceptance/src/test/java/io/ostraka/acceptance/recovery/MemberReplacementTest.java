@@ -15,15 +15,22 @@ import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.core.file.Directories;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Clock;
+import io.ostraka.node.set.RaftFolder;
 import io.ostraka.server.process.MemberProcess.Kind;
 import io.ostraka.server.process.RouterProcess;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -239,6 +246,74 @@ class MemberReplacementTest {
             assertThatThrownBy(() -> data(alone.client()).insertOne(new Document()))
                     .hasMessageContaining("read-only");
         }
+    }
+
+    @Test
+    @Tag("long")
+    void aSilentMemberDelaysNeitherAWriteConcernNorItsTimeout() throws IOException {
+        List<Node> nodes = start(5);
+        int port = nodes.get(1).process().port();
+        nodes.get(1).close();
+        var database = nodes.getFirst().client().getDatabase("d");
+        // A request to the silent member outlasts maxTimeMS.
+        String insert = "{insert: 'c', documents: [{}], maxTimeMS: 4900, writeConcern: ";
+        try (var _ = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
+            assertThat(database.runCommand(Document.parse(insert + "{w: 4}}"))).doesNotContainKey("writeConcernError");
+            assertThat(database.runCommand(Document.parse(insert + "{w: 5, wtimeout: 100}}"))
+                            .toJson())
+                    .contains("waiting for replication timed out");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aCrashCannotLeaveTheNewGroupWithALowTerm() throws IOException {
+        List<Node> nodes = start(2);
+        Node survivor = nodes.getLast();
+        nodes.getFirst().close();
+        String former = RaftFolder.group(survivor.directory()).orElseThrow().toString();
+        var forced = CompletableFuture.runAsync(() -> force(survivor, List.of(survivor)));
+        Path log = RaftFolder.of(survivor.directory());
+        String[] created;
+        do {
+            created = log.toFile().list((_, name) -> name.length() == former.length() && !name.equals(former));
+        } while ((created == null || created.length == 0) && !forced.isCompletedExceptionally());
+        assertThat(created).hasSize(1);
+        assertThat(Files.readString(log.resolve(created[0]).resolve("current/raft-meta")))
+                .containsPattern("term=\\d{5}");
+        forced.join();
+    }
+
+    @Test
+    @Tag("long")
+    void aSurvivorIsNoSecondaryDuringItsResyncAndRestartsWithoutAPrimary() {
+        List<Node> nodes = start(2);
+        Node primary = nodes.getFirst();
+        nodes.getLast().close();
+        force(primary, List.of(primary));
+        Node joining = members.restart(nodes.getLast());
+        Awaiting.await(() -> Files.exists(joining.directory().resolve("raft/superseded")));
+        data(primary.client()).insertOne(new Document());
+        UUID group = RaftFolder.group(primary.directory()).orElseThrow();
+        UUID leader = primary.process().member().stamp().memberId();
+        primary.close();
+        joining.process()
+                .member()
+                .set()
+                .changes()
+                .join(
+                        "rs",
+                        group,
+                        leader,
+                        Optional.empty(),
+                        Operation.ofProcess("join", "admin", Deadline.never(Clock.SYSTEM)));
+        assertThat(joining.admin().run("{hello: 1}")).containsEntry("secondary", false);
+
+        Node restarted = members.restart(joining);
+        Node returned = members.restart(primary);
+        force(returned, List.of(returned, restarted));
+        awaitCopy(returned, restarted);
+        assertThat(data(restarted.client()).countDocuments()).isEqualTo(101);
     }
 
     private List<Node> move(List<Node> stopped) {

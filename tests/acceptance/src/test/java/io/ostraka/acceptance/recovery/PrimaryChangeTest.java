@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
@@ -144,6 +145,22 @@ class PrimaryChangeTest {
         }
         assertThatThrownBy(handover::join).hasMessageContaining("Failed to transfer");
         assertThat(data(primary.client()).find().first()).containsEntry("n", updates);
+    }
+
+    @Test
+    @Tag("long")
+    void aMemberInInitialSyncDoesNotCountForAWriteConcern() {
+        List<Node> nodes = members.replicaSet(Kind.ALONE, root, 3);
+        Node added = addStalled(nodes.getFirst());
+        nodes.getLast().close();
+        var collection = data(nodes.getFirst().client());
+        assertThatThrownBy(() -> collection
+                        .withWriteConcern(WriteConcern.W3.withWTimeout(300, TimeUnit.MILLISECONDS))
+                        .insertOne(new Document()))
+                .hasMessageContaining("waiting for replication timed out");
+        raft(added).files().setLocked(false);
+        collection.withWriteConcern(WriteConcern.W3).insertOne(new Document());
+        assertThat(data(added.client()).countDocuments()).isEqualTo(2);
     }
 
     private Node empty(Node node) throws IOException {

@@ -9,6 +9,7 @@ import io.ostraka.command.dispatch.WriteConcernGate;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.set.ReplicaSet;
+import io.ostraka.node.set.ReplicationProgress;
 import io.ostraka.node.set.SetConfig;
 import io.ostraka.node.view.Views;
 import java.util.List;
@@ -24,30 +25,35 @@ import org.bson.BsonValue;
 public final class WriteConcern implements WriteConcernGate.Replication {
     private final ReplicaSet set;
     private final Views views;
+    private final ReplicationProgress progress;
 
     public WriteConcern(ReplicaSet set, Views views) {
         this.set = set;
         this.views = views;
+        progress = new ReplicationProgress(set);
     }
 
     @Override
     public Supplier<Optional<BsonDocument>> prepare(Command<?> command, RawDocument concern, Operation operation) {
         // The concern of a forwarded sharding command describes the shards, for which the router waits.
         boolean forwarded = command.needs().internal() && !command.inTransactions();
+        int quorumBefore = progress.commitQuorum();
         return forwarded || operation.database().equals("local")
                 ? Optional::empty
-                : () -> set.config().flatMap(config -> await(config, concern, operation));
+                : () -> set.config()
+                        .flatMap(config ->
+                                await(config, Math.min(quorumBefore, progress.commitQuorum()), concern, operation));
     }
 
-    private Optional<BsonDocument> await(SetConfig config, RawDocument concern, Operation operation) {
+    private Optional<BsonDocument> await(SetConfig config, int quorum, RawDocument concern, Operation operation) {
         BsonValue w = concern.get("w");
         long millis = concern.get("wtimeout") instanceof BsonNumber number ? number.longValue() : 0;
         Predicate<List<SetConfig.Member>> enough = enough(config, w);
         if (!enough.test(config.members())) {
             throw UNSATISFIABLE_WRITE_CONCERN.because("Not enough data-bearing nodes");
         }
-        boolean met = (w.isNumber() && w.asNumber().longValue() <= config.majority())
-                || set.awaitApplied(views.time(), enough, millis, operation);
+        boolean met = (w.isNumber() && w.asNumber().longValue() <= quorum)
+                || progress.awaitApplied(views.time(), enough, millis, operation);
         return met ? Optional.empty() : Optional.of(late(concern));
     }
 
