@@ -19,6 +19,7 @@ public final class NodeCounters {
     private long returned;
     private long keysExamined;
     private long docsExamined;
+    private long seeks;
     private boolean ended;
     private LongSupplier clock;
     private long elapsedNanos;
@@ -72,6 +73,15 @@ public final class NodeCounters {
 
     void oneKey() {
         keysExamined++;
+    }
+
+    void oneSeek() {
+        seeks++;
+    }
+
+    /** Seeks across gaps by this node and those below. */
+    long seeks() {
+        return seeks + children.stream().mapToLong(NodeCounters::seeks).sum();
     }
 
     void oneDocument() {

@@ -59,6 +59,7 @@ final class SkippingScan implements Source.Walk<Source.Entry> {
         // After a long run, the next is probably long too. Now and then it is measured again.
         if (boundary != null && longRuns && ++seeks % SEEKS_PER_PROBE != 0) {
             entries.seek(boundary);
+            counters.oneSeek();
         } else if (boundary != null) {
             longRuns = false;
         }
@@ -72,6 +73,7 @@ final class SkippingScan implements Source.Walk<Source.Entry> {
             counters.oneKey();
             if (steps % STEPS_PER_SEEK == 0) {
                 entries.seek(boundary);
+                counters.oneSeek();
                 longRuns = true;
             }
             entry = entries.next();

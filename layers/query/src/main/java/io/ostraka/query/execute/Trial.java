@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds out which of several plans does least: all of them may look at a few entries and documents, then at twice as many,
+ * Finds out which of several plans does least: all of them may look at a few entries and documents, then at four times as many,
  * until one has given enough or all it has. What they find is thrown away.
  */
 public final class Trial {
@@ -20,6 +20,7 @@ public final class Trial {
     /** Entries and documents that each plan may look at first, and at the end. */
     private static final long WORKS_FIRST = 64;
 
+    private static final long WORKS_PER_SEEK = 4;
     private static final long WORKS_MAX = 10_000;
 
     /**
@@ -29,9 +30,9 @@ public final class Trial {
      * @param finished whether it gave enough rows, or all
      */
     public record Score(PlanNode plan, NodeCounters counters, boolean finished) {
-        /** Entries and documents it looked at. */
+        /** Entries and documents examined, plus the cost of seeks. */
         public long works() {
-            return counters.keysExamined() + counters.docsExamined();
+            return counters.keysExamined() + counters.docsExamined() + WORKS_PER_SEEK * counters.seeks();
         }
 
         public long returned() {
@@ -87,10 +88,13 @@ public final class Trial {
     }
 
     private Outcome run(List<PlanNode> plans) {
-        for (long works = WORKS_FIRST; ; works = Math.min(WORKS_MAX, 2 * works)) {
+        for (long works = WORKS_FIRST; ; works = Math.min(WORKS_MAX, 4 * works)) {
             List<Score> scores = new ArrayList<>();
+            long budget = works;
             for (PlanNode plan : plans) {
-                scores.add(score(plan, works));
+                Score score = score(plan, budget);
+                scores.add(score);
+                budget = score.finished ? Math.min(budget, score.works() + 1) : budget;
             }
             if (works == WORKS_MAX || scores.stream().anyMatch(Score::finished)) {
                 return outcome(scores);
@@ -128,7 +132,8 @@ public final class Trial {
                 for (int rows = 1; row != null && rows < ROWS_ENOUGH; rows++) {
                     row = execution.next();
                 }
-                finished = true;
+                finished = most >= WORKS_MAX
+                        || WORKS_PER_SEEK * execution.counters().seeks() <= most;
             } catch (Enough over) {
                 finished = false;
             } catch (CommandException failed) {

@@ -2,7 +2,7 @@ package io.ostraka.query.index;
 
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.Filter;
-import io.ostraka.query.filter.FilterBounds;
+import io.ostraka.query.filter.Implication;
 import io.ostraka.query.filter.Interval;
 import io.ostraka.query.filter.Intervals;
 import io.ostraka.query.filter.ValueTest;
@@ -64,11 +64,19 @@ public final class WildcardBounds {
         collect(filter, paths);
         for (FieldPath path : paths) {
             if (isUsable(path)) {
-                Intervals values = FilterBounds.of(filter, path, !ArrayPaths.mayBeOn(multikey, path))
-                        .intervals();
-                if (!values.isAll() && holdsAll(values)) {
-                    all.add(expanded(filter, path, Intervals.of(Interval.point(new BsonString(path.text()))), values));
-                } else if (values.isAll() && meant.hasAllBelow(path) && asksToExist(filter, path)) {
+                int before = all.size();
+                List<IndexField> field = List.of(new IndexField(path, IndexField.Kind.ASCENDING));
+                for (List<Intervals> values :
+                        FieldBounds.of(field, filter, ArrayPaths.mayBeOn(multikey, path) ? 1 : 0)) {
+                    if (holdsAll(values.getFirst())) {
+                        all.add(expanded(
+                                filter,
+                                path,
+                                Intervals.of(Interval.point(new BsonString(path.text()))),
+                                values.getFirst()));
+                    }
+                }
+                if (all.size() == before && meant.hasAllBelow(path) && asksToExist(filter, path)) {
                     all.add(expanded(filter, path, atAndBelow(path), Intervals.ALL));
                 }
             }
@@ -101,7 +109,10 @@ public final class WildcardBounds {
     private static boolean asksToExist(Filter filter, FieldPath path) {
         return switch (filter) {
             case Filter.And(var all) -> all.stream().anyMatch(part -> asksToExist(part, path));
-            case Filter.Field(var where, var test) -> where.equals(path) && test instanceof ValueTest.Exists;
+            case Filter.Field(var where, var test) ->
+                where.equals(path)
+                        && (test instanceof ValueTest.Exists
+                                || (test instanceof ValueTest.Not && Implication.requires(filter, path)));
             default -> false;
         };
     }

@@ -215,11 +215,24 @@ final class Optimizer {
         return switch (PathEffect.of(stage, path)) {
             case UNCHANGED -> true;
             case CHANGED -> false;
-            case VALUES_KEPT ->
-                condition.containsKey(path.text())
-                        && Filters.conjuncts(Filters.normalize(FilterParser.parseStored(condition))).stream()
-                                .allMatch(part -> Implication.requires(part, path));
+            case VALUES_KEPT -> testsOnlyValues(condition, path);
         };
+    }
+
+    /** Whether no test of a path can tell a missing value from the absence of any. */
+    private static boolean testsOnlyValues(BsonDocument condition, FieldPath path) {
+        QueryMemory.current().checkInterrupted();
+        return condition.entrySet().stream().allMatch(field -> switch (field.getKey()) {
+            case "$and", "$or", "$nor" ->
+                field.getValue().asArray().stream().allMatch(branch -> testsOnlyValues(branch.asDocument(), path));
+            case "$expr" -> false;
+            default ->
+                !field.getKey().equals(path.text())
+                        || Filters.conjuncts(Filters.normalize(
+                                        FilterParser.parseStored(new BsonDocument(field.getKey(), field.getValue()))))
+                                .stream()
+                                .allMatch(part -> Implication.requires(part, path));
+        });
     }
 
     /** Moves a sort, with the skips and limits behind it, before the joins and projections that keep its fields. */

@@ -51,7 +51,7 @@ public final class GroupSkipPlanner {
         }
         List<IndexField> fields = scan.index().fields();
         return IntStream.range(0, Math.min(fields.size(), scan.bounds().leadingPoints() + 1))
-                .takeWhile(at -> !Multikey.isSet(scan.multikey(), at))
+                .filter(at -> !Multikey.isSet(scan.multikey(), at))
                 .filter(at -> fields.get(at).isValue()
                         && group.id().equals(new Expression.Field(fields.get(at).path())))
                 .mapToObj(at -> new Rewrite(

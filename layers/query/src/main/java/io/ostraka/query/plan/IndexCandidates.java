@@ -3,12 +3,12 @@ package io.ostraka.query.plan;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterBounds;
 import io.ostraka.query.filter.FilterFolding;
 import io.ostraka.query.filter.Implication;
+import io.ostraka.query.filter.Interval;
 import io.ostraka.query.filter.Intervals;
 import io.ostraka.query.filter.PartialIndexMatcher;
 import io.ostraka.query.filter.TextFilters;
@@ -23,14 +23,18 @@ import io.ostraka.query.sort.SortPattern;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.bson.BsonArray;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
 import org.bson.BsonNull;
-import org.bson.BsonType;
+import org.bson.BsonString;
 
 /** How a query could use each of the indexes there are. */
 final class IndexCandidates {
-    private static final int STRINGS = ValueOrder.canonicalType(BsonType.STRING);
-    private static final int DOCUMENTS = ValueOrder.canonicalType(BsonType.DOCUMENT);
-    private static final int ARRAYS = ValueOrder.canonicalType(BsonType.ARRAY);
+    private static final List<Intervals> COLLATED_TYPES = List.of(
+            Intervals.of(Interval.upTo(new BsonString(""), new BsonDocument())),
+            Intervals.of(Interval.upTo(new BsonDocument(), new BsonArray())),
+            Intervals.of(Interval.upTo(new BsonArray(), new BsonBinary(new byte[0]))));
 
     private final FindQuery query;
     /** What indexes of the query's collation are asked for bounds. */
@@ -112,7 +116,7 @@ final class IndexCandidates {
     private IndexBounds withoutText(PlannedIndex index, IndexBounds bounds) {
         IndexBounds kept = bounds;
         for (int i = 0; i < bounds.constrained(); i++) {
-            if (!isWithoutText(asked(index, bounds, i))) {
+            if (!ignoresCollation(asked(index, bounds, i))) {
                 kept = kept.with(i, Intervals.ALL, limits.scanRangesMax());
             }
         }
@@ -145,7 +149,7 @@ final class IndexCandidates {
             return false;
         }
         if (!hasOrderOf(candidate.index())
-                && (candidate.bounds().bounded() == 0 || definition.partial().isPresent())) {
+                && (!candidate.isSelective() || definition.partial().isPresent())) {
             return false;
         }
         return definition.sparse() ? excludesAbsentKeys(candidate) : coversFilter(candidate.index());
@@ -194,7 +198,13 @@ final class IndexCandidates {
         List<FieldPath> fixed = new ArrayList<>();
         for (int i = 0; i < fields.size(); i++) {
             // An array that contains the value may contain others, and sorts by them.
-            if (bounds.fields().get(i).isPoint() && fields.get(i).isValue() && !Multikey.isSet(multikey, i)) {
+            if (bounds.fields().get(i).isPoint()
+                    && (fields.get(i).isValue()
+                            || (fields.get(i).isHashed()
+                                    && FilterBounds.of(bounded, fields.get(i).path(), true)
+                                            .intervals()
+                                            .isPoint()))
+                    && !Multikey.isSet(multikey, i)) {
                 fixed.add(fields.get(i).path());
             }
         }
@@ -268,12 +278,9 @@ final class IndexCandidates {
                 : bounds.fields().get(at);
     }
 
-    /** Whether all values of these intervals are of one type each, and none of one that holds strings. */
-    private static boolean isWithoutText(Intervals intervals) {
-        return intervals.list().stream().allMatch(interval -> {
-            int low = ValueOrder.canonicalType(interval.low().getBsonType());
-            int high = ValueOrder.canonicalType(interval.high().getBsonType());
-            return low == high && low != STRINGS && low != DOCUMENTS && low != ARRAYS;
-        });
+    /** Whether the intervals have all or none of the strings, and likewise of the documents and the arrays. */
+    private static boolean ignoresCollation(Intervals intervals) {
+        return COLLATED_TYPES.stream()
+                .allMatch(type -> intervals.intersect(type).isNone() || intervals.encloses(type));
     }
 }

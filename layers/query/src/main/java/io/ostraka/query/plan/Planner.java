@@ -128,8 +128,9 @@ public final class Planner {
                         && !index.definition().hidden())
                 .map(planner.candidates::candidate)
                 .filter(candidate -> planner.listsValues(candidate, path))
-                .min(Comparator.comparingInt(candidate ->
-                        candidate.positionOf(path) - candidate.bounds().leadingPoints()))
+                .min(Comparator.comparingInt(
+                                (Candidate candidate) -> -candidate.bounds().leadingPoints())
+                        .thenComparingInt(candidate -> candidate.positionOf(path)))
                 .map(best ->
                         new PlanNode.DistinctScan(best.index().definition(), best.bounds(), best.multikey(), path));
     }

@@ -35,6 +35,7 @@ class OptimizerTest {
         {$set: {a: '$b'}}, {$set: {'c.d': 1}}, {$set: {b: '$$ROOT'}}, {$project: {a: {$getField: 'c'}}},
         {$unwind: '$b'}, {$unwind: {path: '$c', includeArrayIndex: 'a', preserveNullAndEmptyArrays: true}},
         {$set: {'c.e': 1}}, {$unset: 'c.e'}, {$unwind: '$c.d'}, {$match: {'c.d': null}}, {$match: {'c.e': {$ne: 2}}},
+            {$match: {$nor: [{'c.d': 2}, {a: 1, 'c.e': null}]}}, {$match: {$or: [{'c.d': 2}, {a: null}]}},
             {$unionWith: 'other'}, {$sort: {'c.d': 1}}, {$limit: 2}, {$bucketAuto: {groupBy: '$a', buckets: 2}},
             {$graphLookup: {from: 'other', startWith: {$max: '$a'}, connectFromField: 'x', connectToField: '_id', as: 'c'}},
             {$setWindowFields: {sortBy: {a: 1}, output: {b: {$rank: {}}, c: {$shift: {output: '$_id', by: 2}}}}},

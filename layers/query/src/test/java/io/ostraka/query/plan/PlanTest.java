@@ -177,6 +177,11 @@ class PlanTest {
             } catch (io.ostraka.core.error.CommandException hidden) {
                 continue;
             }
+            for (PlanNode other : Planner.candidates(query, source.indexes(), Optional.empty(), QueryLimits.DEFAULT)) {
+                assertThat(run(other, source, context))
+                        .as(() -> filter + "\n" + PlanPrinter.tree(other))
+                        .containsExactlyInAnyOrderElementsOf(expected);
+            }
             List<RawDocument> found = run(plan, source, context);
             boolean complete = hint.isEmpty()
                     || indexes.stream()
