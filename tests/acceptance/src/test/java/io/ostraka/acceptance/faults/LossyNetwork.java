@@ -35,6 +35,7 @@ public final class LossyNetwork implements Network {
     private volatile boolean whole = true;
     private volatile long largeReplySeconds;
     private final AtomicLong lost = new AtomicLong();
+    private final AtomicLong frames = new AtomicLong();
     private final AtomicLong late = new AtomicLong();
 
     /**
@@ -62,6 +63,10 @@ public final class LossyNetwork implements Network {
     /** Makes each large reply arrive gradually over a period. */
     public void slowLargeReplies(Duration period) {
         largeReplySeconds = period.toSeconds();
+    }
+
+    public long framesSent() {
+        return frames.get();
     }
 
     public String summary() {
@@ -135,6 +140,7 @@ public final class LossyNetwork implements Network {
 
         @Override
         public void send(byte[] frame) throws IOException {
+            frames.incrementAndGet();
             if (happens(delays)) {
                 late.incrementAndGet();
                 long nanos;

@@ -32,7 +32,6 @@ import org.bson.BsonString;
  * and used by threads of its {@link Scheduler}.
  */
 final class World implements AutoCloseable {
-    private static final List<String> SETS = List.of("config", "shard0", "shard1", "shard2");
 
     static final String DATABASE = "d";
     private static final int ROUTERS = 2;
@@ -80,12 +79,13 @@ final class World implements AutoCloseable {
         this.network = network;
         ids = new Ids(scheduler, new Random(random.nextLong()));
         for (int i = 0; i <= shards; i++) {
+            String name = i == 0 ? "config" : "shard" + (i - 1);
             members.add(MemberProcess.start(
                     settings(),
                     new MemberProcess.Settings(
                             i == 0 ? MemberProcess.Kind.CONFIG : MemberProcess.Kind.SHARD,
-                            folder.resolve(SETS.get(i)),
-                            SETS.get(i),
+                            folder.resolve(name),
+                            name,
                             false,
                             resources,
                             OplogTruncator.Limits.DEFAULT,
