@@ -47,8 +47,6 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     private static final RawDocument NATURAL =
             new RawBuilder().put("$natural", 1).build();
 
-    private static final int MIN_SKIP_SCAN_DOCUMENTS = 1_000;
-
     /** Databases the server itself reads, with few documents. */
     private static final Set<String> OWN_DATABASES = Set.of("admin", "config", "local");
 
@@ -104,16 +102,9 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
                 allowed.orElse(indexes),
                 mayAvoidFetching() && view.hasNoOrphans(collection) ? Optional.empty() : shardKey(collection),
                 context.limits(),
-                () -> allowsSkipScan(view, collection));
+                new CollectionProbe(view, collection, context));
         PlanChoice choice = PlanChoice.of(indexed(plans, collection), query, view, collection, context, useCache);
         return allowed.isPresent() && set.isEmpty() ? choice.filtered() : choice;
-    }
-
-    /** Applications rely on the natural order of capped and clustered collections, and small ones gain nothing. */
-    private static boolean allowsSkipScan(View view, ReadableCollection collection) {
-        return !collection.options().containsKey("capped")
-                && !collection.isClustered()
-                && view.totals(collection).documents() >= MIN_SKIP_SCAN_DOCUMENTS;
     }
 
     /** Removes collection scans under {@code notablescan}, unless the query wants every document. */

@@ -12,7 +12,6 @@ import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.query.value.Values;
 import java.util.Iterator;
 import java.util.List;
 import org.bson.BsonValue;
@@ -150,13 +149,7 @@ final class Scans {
         @Override
         public void skipEqualKeys(int fields) {
             if (entries instanceof SkippingScan skipping) {
-                List<BsonValue> prefix = new KeyString(last.key(), last.typeBits())
-                        .decode(descending)
-                        .subList(0, fields);
-                // Documents with different values, such as undefined and null, can share these keys.
-                if (!Values.isNullish(prefix.getLast())) {
-                    skipping.skipPrefix(last, fields);
-                }
+                skipping.skipPrefix(last, fields);
             }
         }
 

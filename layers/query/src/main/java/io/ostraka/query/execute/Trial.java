@@ -64,7 +64,10 @@ public final class Trial {
     private final Source source;
     private final RunContext context;
 
-    private Trial(Source source, RunContext context) {
+    private final int rowsWanted;
+
+    private Trial(Source source, RunContext context, int rowsWanted) {
+        this.rowsWanted = rowsWanted;
         this.source = source;
         this.context = context;
     }
@@ -75,16 +78,31 @@ public final class Trial {
      * @param plans at least one, the likeliest first: it wins where nothing else decides
      */
     public static Outcome of(List<PlanNode> plans, Source source, RunContext context) {
-        return new Trial(source, context).run(plans);
+        return new Trial(source, context, ROWS_ENOUGH).run(plans);
     }
 
     /** Returns the best of the plans that finish within a number of steps. */
     static Optional<Score> within(long steps, List<PlanNode> plans, Source source, RunContext context) {
-        Trial trial = new Trial(source, context);
+        return new Trial(source, context, ROWS_ENOUGH).within(steps, plans);
+    }
+
+    private Optional<Score> within(long steps, List<PlanNode> plans) {
         return plans.stream()
-                .map(plan -> trial.score(plan, steps))
+                .map(plan -> score(plan, steps))
                 .filter(Score::finished)
                 .min(Comparator.comparingLong(Score::works));
+    }
+
+    /** Returns the position of the plan that reaches its end soonest, or 0 if all are long. */
+    public static int shortest(List<PlanNode> plans, Source source, RunContext context) {
+
+        for (long steps = WORKS_FIRST / 4; steps <= WORKS_MAX / 4; steps *= 4) {
+            Optional<Score> best = new Trial(source, context, Integer.MAX_VALUE).within(steps, plans);
+            if (best.isPresent()) {
+                return plans.indexOf(best.get().plan());
+            }
+        }
+        return 0;
     }
 
     private Outcome run(List<PlanNode> plans) {
@@ -129,7 +147,7 @@ public final class Trial {
             boolean finished = false;
             try {
                 Row row = execution.next();
-                for (int rows = 1; row != null && rows < ROWS_ENOUGH; rows++) {
+                for (int rows = 1; row != null && rows < rowsWanted; rows++) {
                     row = execution.next();
                 }
                 finished = most >= WORKS_MAX

@@ -231,7 +231,7 @@ public final class FilterBounds {
             return Bounds.ALL;
         }
         if (all.getFirst() instanceof ValueTest.Exists) {
-            return new Bounds(NULL.union(Intervals.of(Interval.point(new BsonUndefined()))), false);
+            return new Bounds(NULL, false);
         }
         if (all.getFirst() instanceof ValueTest.Compare || all.getFirst() instanceof ValueTest.In) {
             Bounds inner = test(all.getFirst(), true);

@@ -1,6 +1,7 @@
 package io.ostraka.query.index;
 
 import io.ostraka.core.path.FieldPath;
+import java.util.stream.IntStream;
 
 /**
  * Which paths of a wildcard index may have arrays, in those bits of its {@code multikey} number that stand for no field: each
@@ -32,5 +33,13 @@ final class ArrayPaths {
             }
         }
         return (multikey & at(text)) != 0;
+    }
+
+    /** Returns the flags that an ordered index on this path alone would have. */
+    static long asOneField(long multikey, FieldPath path) {
+        long arrays = IntStream.rangeClosed(1, path.length())
+                .filter(parts -> (multikey & at(path.prefix(parts).text())) != 0)
+                .count();
+        return arrays == 1 ? 1 | Multikey.NESTING_TRACKED : Math.min(arrays, 1);
     }
 }

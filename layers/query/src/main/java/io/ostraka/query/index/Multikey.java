@@ -10,7 +10,7 @@ public final class Multikey {
     public static final long NESTED = 1L << 62;
 
     /** Set if every array was indexed by a release that sets {@link #NESTED}, so that its absence is meaningful. */
-    private static final long NESTING_TRACKED = 1L << 61;
+    static final long NESTING_TRACKED = 1L << 61;
 
     private Multikey() {}
 

@@ -66,8 +66,7 @@ public final class WildcardBounds {
             if (isUsable(path)) {
                 int before = all.size();
                 List<IndexField> field = List.of(new IndexField(path, IndexField.Kind.ASCENDING));
-                for (List<Intervals> values :
-                        FieldBounds.of(field, filter, ArrayPaths.mayBeOn(multikey, path) ? 1 : 0)) {
+                for (List<Intervals> values : FieldBounds.of(field, filter, ArrayPaths.asOneField(multikey, path))) {
                     if (holdsAll(values.getFirst())) {
                         all.add(expanded(
                                 filter,

@@ -225,7 +225,7 @@ final class Optimizer {
         return condition.entrySet().stream().allMatch(field -> switch (field.getKey()) {
             case "$and", "$or", "$nor" ->
                 field.getValue().asArray().stream().allMatch(branch -> testsOnlyValues(branch.asDocument(), path));
-            case "$expr" -> false;
+
             default ->
                 !field.getKey().equals(path.text())
                         || Filters.conjuncts(Filters.normalize(

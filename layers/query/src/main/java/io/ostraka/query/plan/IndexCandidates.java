@@ -106,10 +106,21 @@ final class IndexCandidates {
             all.add(
                     hasOrderOf(index)
                             ? new Candidate(index, bounds, index.multikey(), direction(bounds, index.multikey()))
-                            : new Candidate(
-                                    index, withoutText(index, bounds), index.multikey(), Candidate.Direction.UNSORTED));
+                            : ofOtherCollation(index, withoutText(index, bounds)));
         }
         return all;
+    }
+
+    /** Such an index gives the order only if the filter excludes strings from the sorted fields. */
+    private Candidate ofOtherCollation(PlannedIndex index, IndexBounds bounds) {
+        Candidate unsorted = new Candidate(index, bounds, index.multikey(), Candidate.Direction.UNSORTED);
+        boolean ordered = query.sort().parts().stream()
+                .mapToInt(part -> unsorted.positionOf(part.path()))
+                .allMatch(at -> at >= 0
+                        && COLLATED_TYPES.stream()
+                                .allMatch(type ->
+                                        bounds.fields().get(at).intersect(type).isNone()));
+        return ordered ? new Candidate(index, bounds, index.multikey(), direction(bounds, index.multikey())) : unsorted;
     }
 
     /** Removes the bounds that involve strings, for an index with another collation. */

@@ -25,7 +25,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.bson.BsonNull;
 
@@ -83,19 +82,19 @@ public final class Planner {
      */
     public static List<PlanNode> candidates(
             FindQuery query, List<PlannedIndex> indexes, Optional<List<IndexField>> shardKey, QueryLimits limits) {
-        return candidates(query, indexes, shardKey, limits, () -> true);
+        return candidates(query, indexes, shardKey, limits, DataProbe.NONE);
     }
 
-    /** Returns all plans, with skip scans only if {@code mayReorder} allows them. They replace natural order with an unrelated field's. */
+    /** Returns the plans that suit a collection's contents. */
     public static List<PlanNode> candidates(
             FindQuery query,
             List<PlannedIndex> indexes,
             Optional<List<IndexField>> shardKey,
             QueryLimits limits,
-            BooleanSupplier mayReorder) {
+            DataProbe data) {
         Optional<Set<FieldPath>> paths =
                 shardKey.map(fields -> fields.stream().map(IndexField::path).collect(Collectors.toSet()));
-        return new Planner(WordPlans.withRules(query, indexes), indexes, paths, limits).plans(mayReorder);
+        return new Planner(WordPlans.withRules(query, indexes), indexes, paths, limits).plans(data);
     }
 
     /**
@@ -152,13 +151,13 @@ public final class Planner {
     /** Returns the limits that planning a query reaches. */
     public static Set<PlanningLimit> limitsReached(FindQuery query, List<PlannedIndex> indexes, QueryLimits limits) {
         Planner planner = new Planner(WordPlans.withRules(query, indexes), indexes, Optional.empty(), limits);
-        var _ = planner.plans(() -> false);
+        var _ = planner.plans(DataProbe.NONE);
         return planner.reached;
     }
 
-    private List<PlanNode> plans(BooleanSupplier mayReorder) {
+    private List<PlanNode> plans(DataProbe data) {
         Optional<PlanNode> only = only();
-        return only.isPresent() ? List.of(only.get()) : compared(mayReorder);
+        return only.isPresent() ? List.of(only.get()) : compared(data);
     }
 
     /** The one plan of a query that leaves no choice. */
@@ -219,7 +218,7 @@ public final class Planner {
     }
 
     /** Plans by the indexes that bound the query or give its order, the likeliest first. */
-    private List<PlanNode> compared(BooleanSupplier mayReorder) {
+    private List<PlanNode> compared(DataProbe data) {
         List<Candidate> usable = new ArrayList<>();
         PlanMemory memory = new PlanMemory();
         for (PlannedIndex index : candidates.indexes()) {
@@ -256,14 +255,14 @@ public final class Planner {
             (candidate.bounds().isSkipScan() && !candidate.isSelective() && !ordersBy(candidate) ? skipScans : plans)
                     .add(over(candidate));
         }
-        List<PlanNode> disjunctions = unions.plans();
+        List<PlanNode> disjunctions = unions.plans(data);
         boolean bounds = !usable.isEmpty() && usable.getFirst().bounds().bounded() > 0;
         plans.addAll(bounds || !usable.isEmpty() && query.limit() > 0 ? plans.size() : 0, disjunctions);
         // A collection scan has no index keys to return.
         if (!bounds && (plans.isEmpty() || !query.metadata().contains(Metadata.INDEX_KEY))) {
             plans.add(overCollection(query.backwards()));
         }
-        if (!skipScans.isEmpty() && mayReorder.getAsBoolean()) {
+        if (!skipScans.isEmpty() && data.allowsSkipScan()) {
             plans.addAll(skipScans);
         }
         return plans;

@@ -18,7 +18,8 @@ import java.util.stream.IntStream;
 /** Plans an {@code $or} with one index scan per branch. Each scan also uses the conditions beside the {@code $or}. */
 final class UnionPlans {
     private static final int MAX_DISJUNCTIONS = 2;
-    private static final int MAX_INDEXES_PER_BRANCH = 3;
+    private static final int MAX_INDEXES_PER_BRANCH = 4;
+    private static final int MAX_PROBED_BRANCHES = 32;
 
     /** Up to this many combinations of indexes are all compared. */
     private static final int MAX_COMBINATIONS = 9;
@@ -45,12 +46,12 @@ final class UnionPlans {
     }
 
     /** Returns the plans, those that need no sort first. */
-    List<PlanNode> plans() {
+    List<PlanNode> plans(DataProbe data) {
         List<PlanNode> plans = new ArrayList<>();
         List<Filter> conditions = Filters.conjuncts(query.filter());
         for (int at = 0, planned = 0; at < conditions.size() && planned < MAX_DISJUNCTIONS; at++) {
             if (conditions.get(at) instanceof Filter.Or or && !isOnOnePath(or)) {
-                planned += new Branches(conditions, at).addPlans(plans) ? 1 : 0;
+                planned += new Branches(conditions, at).addPlans(plans, data) ? 1 : 0;
             }
         }
         return plans;
@@ -82,7 +83,7 @@ final class UnionPlans {
                 .toList());
     }
 
-    /** Picks one scan for each branch: in every way if there are few, or else each branch's first, second and third. */
+    /** Picks one scan for each branch: in every way if there are few, or else each branch's first, second and so on. */
     private List<List<Scan>> combinations(List<List<Scan>> options) {
         long count = options.isEmpty() ? 0 : 1;
         int most = 0;
@@ -192,7 +193,7 @@ final class UnionPlans {
         }
 
         /** Returns false if a branch has no index. */
-        boolean addPlans(List<PlanNode> plans) {
+        boolean addPlans(List<PlanNode> plans, DataProbe data) {
             if (!query.sort().isEmpty() && (complete || PlanMemory.tryMerge(options.size(), query.filter()))) {
                 combinations(options.stream()
                                 .map(branch -> branch.stream()
@@ -202,10 +203,26 @@ final class UnionPlans {
                         .forEach(scans -> plans.add(
                                 end.finish(end.owned(new PlanNode.SortMerge(documents(scans), query.sort())), true)));
             }
-            combinations(options)
+            combinations(narrowed(data))
                     .forEach(scans -> plans.add(
                             end.finish(end.owned(unordered(scans)), query.sort().isEmpty())));
             return !options.isEmpty();
+        }
+
+        /** Where the combinations are too many to compare, each branch keeps only its shortest scan. */
+        private List<List<Scan>> narrowed(DataProbe data) {
+            if (options.size() > MAX_PROBED_BRANCHES
+                    || options.stream().mapToDouble(List::size).reduce(1, (a, b) -> a * b) <= MAX_COMBINATIONS) {
+                return options;
+            }
+            return options.stream()
+                    .map(branch -> branch.size() == 1
+                            ? branch
+                            : List.of(branch.get(data.cheapest(branch.stream()
+                                    .limit(MAX_COMBINATIONS)
+                                    .map(scan -> scan.candidate.scan(false))
+                                    .toList()))))
+                    .toList();
         }
 
         private PlanNode unordered(List<Scan> scans) {

@@ -21,7 +21,7 @@ class OptimizerTest {
             new RunContext(0, new BsonTimestamp(), () -> {}, new Random(1), QueryLimits.DEFAULT);
     private static final List<RawDocument> DOCUMENTS = parse("""
         {_id: 1, a: 1, b: [1, 2], c: {d: 1}}, {_id: 2, a: 2, b: [], c: [{d: 2}, {d: 1}]}, {_id: 3, b: 2},
-            {_id: 8, a: 9}, {_id: 9, a: 8, b: [null]},
+            {_id: 8, a: 9, c: [[1]]}, {_id: 9, a: 8, b: [null]},
         {_id: 6, a: 1.0, c: [{d: [2]}]}, {_id: 7, a: null, c: [1]}, {_id: 4, c: 1, a: [1, 3], b: null}, {_id: 5, a: 1, b: [3, 1], c: {e: 2}}
         """);
     private static final List<RawDocument> STAGES = parse("""
@@ -36,6 +36,7 @@ class OptimizerTest {
         {$unwind: '$b'}, {$unwind: {path: '$c', includeArrayIndex: 'a', preserveNullAndEmptyArrays: true}},
         {$set: {'c.e': 1}}, {$unset: 'c.e'}, {$unwind: '$c.d'}, {$match: {'c.d': null}}, {$match: {'c.e': {$ne: 2}}},
             {$match: {$nor: [{'c.d': 2}, {a: 1, 'c.e': null}]}}, {$match: {$or: [{'c.d': 2}, {a: null}]}},
+            {$match: {$expr: {$lte: ['$c.d', []]}}}, {$match: {$expr: {$eq: ['$c.d', []]}}},
             {$unionWith: 'other'}, {$sort: {'c.d': 1}}, {$limit: 2}, {$bucketAuto: {groupBy: '$a', buckets: 2}},
             {$graphLookup: {from: 'other', startWith: {$max: '$a'}, connectFromField: 'x', connectToField: '_id', as: 'c'}},
             {$setWindowFields: {sortBy: {a: 1}, output: {b: {$rank: {}}, c: {$shift: {output: '$_id', by: 2}}}}},
