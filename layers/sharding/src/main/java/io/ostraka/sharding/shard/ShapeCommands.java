@@ -139,6 +139,12 @@ public final class ShapeCommands {
 
     private BsonDocument dropIndexes(DropShardIndexesRequest request, Operation operation) {
         int before = indexWriter.dropPresent(request.namespace(), request.uuid(), request.names(), operation);
+        // A coordinator that rolls back has stopped polling. The next equal request must start a new build.
+        builds.keySet()
+                .removeIf(build -> build.uuid().equals(request.uuid())
+                        && build.indexes().stream()
+                                .anyMatch(index -> index.get("name") instanceof BsonString name
+                                        && request.names().contains(name.getValue())));
         return new BsonDocument("nIndexesWas", new BsonInt32(before));
     }
 }

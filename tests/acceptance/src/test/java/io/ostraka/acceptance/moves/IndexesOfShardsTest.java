@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -54,6 +55,25 @@ class IndexesOfShardsTest {
         admin.run("{shardCollection: '%s.things', key: {k: 1}}".formatted(DATABASE));
         admin.run("{split: '%s.things', middle: {k: 10}}".formatted(DATABASE));
         move(15, "shard1");
+    }
+
+    @Test
+    @Tag("long")
+    void aRepeatedBuildDoesNotGetTheResultOfOneThatWasRolledBack() {
+        things.insertMany(List.of(new Document("k", 1), new Document("k", 1)));
+        // The second shard is still building when the first reports its duplicate.
+        List<Integer> tags = IntStream.range(0, 1_000).boxed().toList();
+        things.insertMany(IntStream.range(10, 2_000)
+                .mapToObj(k -> new Document("k", k).append("tags", tags))
+                .toList());
+        Document create = Document.parse(
+                "{createIndexes: 'things', indexes: [{key: {k: 1, tags: 1}, name: 'tags', unique: true}]}");
+        assertThatThrownBy(() -> client.getDatabase(DATABASE).runCommand(create))
+                .hasMessageContaining("E11000");
+        things.deleteMany(new Document());
+        client.getDatabase(DATABASE).runCommand(create);
+        assertThat(indexes(0)).contains("tags");
+        assertThat(indexes(1)).contains("tags");
     }
 
     private void move(int key, String to) {
