@@ -11,6 +11,7 @@ public final class OperationWrites {
     private final AtomicLong time = new AtomicLong();
     private final Effects effects = new Effects();
     private volatile boolean proposed;
+    private volatile boolean dependsOnOtherShards;
 
     /** The audited changes that the operation has submitted, on this process or through another. */
     public Effects effects() {
@@ -23,6 +24,15 @@ public final class OperationWrites {
 
     boolean hasProposed() {
         return proposed;
+    }
+
+    /** Records that the result may depend on an earlier write to a shard that did not receive the write concern. */
+    public void markDependsOnOtherShards() {
+        dependsOnOtherShards = true;
+    }
+
+    public boolean dependsOnOtherShards() {
+        return dependsOnOtherShards;
     }
 
     /** Raises the time to that of an applied write. */

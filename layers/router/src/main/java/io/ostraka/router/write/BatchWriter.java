@@ -179,7 +179,7 @@ public final class BatchWriter {
             }
             case Route.Picked picked -> sendPicked(first, picked);
             case Route.Many many -> sendToMany(first, many);
-            case Route.Nothing nothing -> pending.remove(first);
+            case Route.Nothing nothing -> skipUnmatched(first);
             case Route.Again again -> stale = again.stale();
             case Route.Refused refused -> fail(first, refused.error());
         }
@@ -196,7 +196,7 @@ public final class BatchWriter {
                     batches.computeIfAbsent(one.shard(), ShardBatch::new).add(index, one.statement());
                 case Route.Picked picked -> sendPicked(index, picked);
                 case Route.Many many -> sendToMany(index, many);
-                case Route.Nothing nothing -> pending.remove(index);
+                case Route.Nothing nothing -> skipUnmatched(index);
                 case Route.Again again -> stale = again.stale();
                 case Route.Refused refused -> fail(index, refused.error());
             }
@@ -210,6 +210,11 @@ public final class BatchWriter {
         if (!batches.isEmpty() && (!hasAborted() || kind() == TargetCounters.Kind.INSERT)) {
             send(List.copyOf(batches.values()));
         }
+    }
+
+    private void skipUnmatched(int index) {
+        operation.writes().markDependsOnOtherShards();
+        pending.remove(index);
     }
 
     private Route route(int index) {
@@ -250,7 +255,9 @@ public final class BatchWriter {
                                         new BsonInt32(batch.indexes().size()))
                                 .intValue());
         try {
-            keyUpdates.complete(raw, operation);
+            if (kind() == TargetCounters.Kind.UPDATE) {
+                keyUpdates.complete(raw, operation);
+            }
         } catch (CommandException error) {
             fail(indexes.getLast(), error);
             return;

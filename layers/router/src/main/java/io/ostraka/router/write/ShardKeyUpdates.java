@@ -38,6 +38,10 @@ public final class ShardKeyUpdates {
 
     /** Inserts the relocated document of a shard's reply, if there is one. The operation is in a transaction. */
     public void complete(RawDocument reply, Operation operation) {
+        if (reply.find("retriedStmtIds") != null || reply.find("retriedStmtId") != null) {
+            // The stored result does not show whether the first attempt moved the document.
+            operation.writes().markDependsOnOtherShards();
+        }
         Optional<RawDocument> document = ParticipantReply.of(reply).flatMap(ParticipantReply::relocated);
         if (document.isEmpty()) {
             return;

@@ -40,7 +40,7 @@ public record ShardWriteConcern(ClusterServices services) implements WriteConcer
     public Supplier<Optional<BsonDocument>> prepare(Command<?> command, RawDocument concern, Operation operation) {
         if (FORWARDING.contains(command.name())) {
             // A write that matched nothing may depend on an earlier write that has not replicated.
-            return () -> operation.hasProposed()
+            return () -> operation.hasProposed() && !operation.writes().dependsOnOtherShards()
                     ? Optional.empty()
                     : await(new TreeSet<>(shards(command, operation)), concern, operation);
         }

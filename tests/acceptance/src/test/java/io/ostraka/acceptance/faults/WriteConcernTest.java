@@ -94,6 +94,27 @@ class WriteConcernTest {
 
     @Test
     @Tag("long")
+    void aRepeatedWriteWaitsForTheShardsOfItsFirstAttempt() {
+        try (ClusterByHand cluster = new ClusterByHand(directory, 1);
+                MongoClient client = cluster.client()) {
+            cluster.shard("shard0", 3);
+            cluster.shard("shard1", 1);
+            new Admin(client).run("{enableSharding: 'w', primaryShard: 'shard0'}");
+            check(client, SHARDING.subList(0, 2), "{w: 1}", 0);
+            check(client, List.of("{insert: 'c', documents: [{k: 1}, {k: 2}, {k: 9, x: 1}]"), "{w: 2}", 100);
+            check(client, List.of("{insert: 'c', documents: [{k: 3}]"), "{w: 2}", 0);
+            // Consecutive commands reuse the driver's implicit session.
+            for (String write : List.of(
+                    "{update: 'c', updates: [{q: {k: 1}, u: {$set: {k: 6}}}], txnNumber: NumberLong(1)",
+                    "{findAndModify: 'c', query: {k: 2}, update: {$set: {k: 7}}, txnNumber: NumberLong(2)",
+                    "{delete: 'c', deletes: [{q: {x: 1}, limit: 1}, {q: {k: 3}, limit: 1}]")) {
+                check(client, List.of(write, write), "{w: 2}", 100);
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
     void aRouterWaitsForTheSecondariesOfTheShardsThatItWrote() {
         try (ClusterByHand cluster = new ClusterByHand(directory, 1);
                 MongoClient client = cluster.client()) {
