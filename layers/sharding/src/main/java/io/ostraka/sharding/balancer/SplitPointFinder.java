@@ -41,6 +41,10 @@ public final class SplitPointFinder<T> {
         inPart++;
     }
 
+    public int count() {
+        return points.size();
+    }
+
     /** Returns the entries whose keys are the lower bounds of new chunks. */
     public List<T> points() {
         return List.copyOf(points);

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.reshard;
 
+import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.Namespace;
@@ -17,10 +18,8 @@ import io.ostraka.sharding.shard.SupportingIndex;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
 import io.ostraka.storage.directory.DataFolder;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.IntSummaryStatistics;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -51,12 +50,12 @@ final class KeySample {
 
     /** Returns {@code {documents, keys}}, from which the coordinator chooses chunk bounds. */
     BsonDocument keys(ReshardSampleRequest request) {
-        List<BsonDocument> keys = new ArrayList<>();
-        Totals totals = sample(
-                request.namespace(),
-                request.count(),
-                (_, document) -> keys.add(request.key().boundOf(document)));
-        return new ReshardSampleReply(totals.owned(), keys).toBson();
+        BoundedSample<BsonDocument> keys = new BoundedSample<>(random);
+        Totals totals = sample(request.namespace(), request.count(), (_, document) -> {
+            BsonDocument key = request.key().boundOf(document);
+            keys.add(key, Decoding.heapBytes(RawDocument.of(key), false));
+        });
+        return new ReshardSampleReply(totals.owned(), keys.values()).toBson();
     }
 
     ReshardEstimateReply sizes(ReshardEstimateRequest request) {
@@ -65,7 +64,7 @@ final class KeySample {
             rules.checkCollation(collection, request.simpleCollation());
             var _ = rules.missing(Optional.of(collection), true);
         });
-        List<ReshardEstimateReply.Sample> samples = new ArrayList<>();
+        BoundedSample<ReshardEstimateReply.Sample> samples = new BoundedSample<>(random);
         Totals totals = sample(request.namespace(), ESTIMATE_SAMPLES, (collection, document) -> {
             byte[] key = request.key().keyOf(document);
             IntSummaryStatistics entries = indexer.keys(collection, document).stream()
@@ -74,12 +73,14 @@ final class KeySample {
                     .summaryStatistics();
             // The new shard key may need an index of its own.
             entries.accept(key.length + ENTRY_OVERHEAD_BYTES);
-            samples.add(new ReshardEstimateReply.Sample(
-                    new BsonBinary(key), document.size(), (int) entries.getSum(), (int) entries.getCount()));
+            samples.add(
+                    new ReshardEstimateReply.Sample(
+                            new BsonBinary(key), document.size(), (int) entries.getSum(), (int) entries.getCount()),
+                    key.length);
         });
         DataFolder.Disk space = disk.get();
         return new ReshardEstimateReply(
-                space.totalBytes() - space.usedBytes(), totals.owned(), totals.ownedBytes(), samples);
+                space.totalBytes() - space.usedBytes(), totals.owned(), totals.ownedBytes(), samples.values());
     }
 
     private Totals sample(Namespace namespace, int count, BiConsumer<CollectionEntry, RawDocument> consumer) {

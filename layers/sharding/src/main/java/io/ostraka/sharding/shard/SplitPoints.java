@@ -1,5 +1,7 @@
 package io.ostraka.sharding.shard;
 
+import io.ostraka.core.bson.Decoding;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
@@ -7,6 +9,8 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.sharding.balancer.SplitPointFinder;
+import io.ostraka.sharding.catalog.ChunkSplits;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -20,10 +24,17 @@ import org.bson.BsonDocument;
  * @param entries how many documents the range holds, owned or not
  * @param bytes how much that is, by the mean
  * @param last the greatest key in the range, if it holds anything
+ * @param truncated whether the range may have more points than one split can commit
  */
-record SplitPoints(List<BsonDocument> points, long entries, long bytes, Optional<BsonDocument> last) {
+record SplitPoints(
+        List<BsonDocument> points, long entries, long bytes, Optional<BsonDocument> last, boolean truncated) {
     /** Nothing to split. */
-    static final SplitPoints NONE = new SplitPoints(List.of(), 0, 0, Optional.empty());
+    static final SplitPoints NONE = new SplitPoints(List.of(), 0, 0, Optional.empty(), false);
+
+    /** Leaves room for the point that separates the top of a rising key. */
+    private static final int MAX_POINTS = ChunkSplits.MAX_POINTS - 1;
+
+    private static final long MAX_HEAP_BYTES = 2 << 20;
 
     /**
      * Points that leave about so many bytes between them. Equal keys are never parted.
@@ -41,7 +52,7 @@ record SplitPoints(List<BsonDocument> points, long entries, long bytes, Optional
         long mean = Math.max(1, view.totals(entry).bytes() / documents);
         Walk walk = new Walk(view, index.get(), key, Math.max(1, partBytes / mean), operation);
         boolean ignored = index.get().walk(view, range, Optional.empty(), walk::visit);
-        return new SplitPoints(walk.points(), walk.entries, walk.entries * mean, walk.lastKey());
+        return new SplitPoints(walk.points(), walk.entries, walk.entries * mean, walk.lastKey(), walk.isFull());
     }
 
     /** Estimates the bytes in each range from its index entries and the mean document size. */
@@ -77,12 +88,8 @@ record SplitPoints(List<BsonDocument> points, long entries, long bytes, Optional
         if (!walk.points().isEmpty()) {
             return Optional.of(walk.points().getFirst());
         }
-        // All keys from the middle on are equal: the first key that differs from the lowest one will do.
-        Walk first = new Walk(view, index.get(), key, 1, operation);
-        boolean unusedEnd = index.get().walk(view, range, Optional.empty(), first::visit);
-        return first.points().isEmpty()
-                ? Optional.empty()
-                : Optional.of(first.points().getLast());
+        // All keys from the middle on are equal, so split at that key if a lower one exists.
+        return every(view, entry, key, range, 1, operation).points.isEmpty() ? Optional.empty() : all.last;
     }
 
     /** Counts index entries and passes them to a {@link SplitPointFinder}. */
@@ -90,6 +97,8 @@ record SplitPoints(List<BsonDocument> points, long entries, long bytes, Optional
         private final Function<RecordId, Optional<BsonDocument>> boundOf;
         private final SplitPointFinder<RecordId> finder;
         private final Operation operation;
+        private final List<BsonDocument> points = new ArrayList<>();
+        private long heapBytes;
         private long entries;
         private RecordId lastId;
 
@@ -103,15 +112,22 @@ record SplitPoints(List<BsonDocument> points, long entries, long bytes, Optional
             operation.checkAlive();
             entries++;
             lastId = id;
-            finder.add(id);
+            if (!isFull()) {
+                finder.add(id);
+                if (finder.count() > points.size()) {
+                    points.add(boundOf.apply(id).orElseThrow());
+                    heapBytes += Decoding.heapBytes(RawDocument.of(points.getLast()), false);
+                }
+            }
             return true;
         }
 
         List<BsonDocument> points() {
-            return finder.points().stream()
-                    .map(boundOf)
-                    .flatMap(Optional::stream)
-                    .toList();
+            return points;
+        }
+
+        boolean isFull() {
+            return points.size() >= MAX_POINTS || heapBytes >= MAX_HEAP_BYTES;
         }
 
         Optional<BsonDocument> lastKey() {

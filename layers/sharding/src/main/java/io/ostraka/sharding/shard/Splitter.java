@@ -334,12 +334,17 @@ public final class Splitter implements AutoCloseable {
             return found.bytes();
         }
         List<BsonDocument> points = new ArrayList<>(found.points());
-        boolean top = rising && Arrays.equals(chunk.range().max(), table.key().highest());
+        boolean top = rising
+                && !found.truncated()
+                && Arrays.equals(chunk.range().max(), table.key().highest());
         if (top && found.last().isPresent() && isAbove(table.key(), found.last().get(), points.getLast())) {
             // The top of a rising key is cut off right below its last document, so that moving it costs nothing.
             points.add(found.last().get());
         }
         commit(table, points);
+        if (found.truncated()) {
+            enqueue(new ChunkId(table.namespace(), ByteBuffer.wrap(table.key().encodeBound(points.getLast()))));
+        }
         if (top) {
             moveTop(table, points.getLast());
         }
