@@ -57,7 +57,8 @@ public final class HandOver {
             });
         }
         Optional<RaftGroup> raft = set.raft();
-        Optional<UUID> heir = raft.isEmpty() ? Optional.empty() : heir(catchUpMillis, operation);
+        Optional<UUID> heir =
+                raft.isEmpty() ? Optional.empty() : new SuccessorSearch(set).find(catchUpMillis, operation);
         if (raft.isEmpty() || heir.isEmpty() && !force) {
             throw EXCEEDED_TIME_LIMIT.because(
                     "No electable secondaries caught up as of %s. Please use the replSetStepDown command with the"
@@ -210,38 +211,4 @@ public final class HandOver {
         }
         set.raft().orElseThrow(ReplicaSet::notInitialized).freeze(millis);
     }
-
-    private Optional<UUID> heir(long catchUpMillis, Operation operation) {
-        long wanted = set.parts().views().time();
-        long end = set.parts().clock().nanos() + catchUpMillis * 1_000_000;
-        KnownSet known = set.known().orElseThrow(ReplicaSet::notInitialized);
-        while (true) {
-            Optional<Candidate> best = known.config().members().stream()
-                    .filter(SetConfig.Member::isElectable)
-                    .filter(member -> !set.parts().self().equals(known.ids().get(member.id())))
-                    .flatMap(member -> set
-                            .probe(member, operation)
-                            .map(MemberProbe::status)
-                            .filter(about -> about.getBoolean("settled").getValue())
-                            .filter(about -> !about.getBoolean("frozen").getValue())
-                            .map(about -> new Candidate(
-                                    known.ids().get(member.id()),
-                                    member.priority(),
-                                    about.getTimestamp("ts").getValue()))
-                            .stream())
-                    .max(Comparator.comparing(Candidate::time, Long::compareUnsigned)
-                            .thenComparing(Candidate::priority));
-            boolean caughtUp =
-                    best.isPresent() && Long.compareUnsigned(best.get().time(), wanted) >= 0;
-            if (caughtUp) {
-                return best.map(Candidate::id);
-            }
-            if (set.parts().clock().nanos() - end >= 0) {
-                return Optional.empty();
-            }
-            operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
-        }
-    }
-
-    private record Candidate(UUID id, double priority, long time) {}
 }

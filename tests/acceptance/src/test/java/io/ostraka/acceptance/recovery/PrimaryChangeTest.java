@@ -14,6 +14,8 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.server.process.MemberProcess.Kind;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -203,5 +205,24 @@ class PrimaryChangeTest {
         successor.admin().run("{replSetStepUp: 1}");
         data(successor.client()).insertOne(new Document());
         assertThat(data(successor.client()).countDocuments()).isEqualTo(2);
+    }
+
+    @Test
+    @Tag("long")
+    void aSilentMemberDoesNotPreventTheHandoverAtShutdown() throws IOException {
+        List<Node> nodes = startWithLongTimeout();
+        Node primary = nodes.getFirst();
+        primary.admin()
+                .run(reconfiguration(
+                        primary,
+                        config -> config.getList("members", Document.class)
+                                .forEach(member -> member.put("priority", 1))));
+        data(primary.client()).withWriteConcern(WriteConcern.W3).insertOne(new Document());
+        int port = nodes.get(1).process().port();
+        nodes.get(1).close();
+        try (var _ = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
+            primary.process().member().set().handOver().leave();
+            ReplicaSets.awaitPrimary(nodes.getLast().client());
+        }
     }
 }

@@ -1,0 +1,82 @@
+package io.ostraka.node.set;
+
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
+
+/** Finds the secondary to which a primary hands over. It polls in parallel, so that a silent member hides no other. */
+@NullMarked
+final class SuccessorSearch {
+    /** How long a round waits for all replies before it chooses among those that have arrived. */
+    private static final Duration ROUND = Duration.ofMillis(250);
+
+    private record Candidate(SetConfig.Member member, long time) {}
+
+    private final ReplicaSet set;
+
+    SuccessorSearch(ReplicaSet set) {
+        this.set = set;
+    }
+
+    /** Returns an electable member that has caught up. Each member can reply once, however short the period is. */
+    Optional<UUID> find(long catchUpMillis, Operation operation) {
+        long wanted = set.parts().views().time();
+        Deadline deadline = Deadline.in(set.parts().clock(), Math.max(1, catchUpMillis));
+        KnownSet known = set.known().orElseThrow(ReplicaSet::notInitialized);
+        List<SetConfig.Member> members = known.config().members().stream()
+                .filter(SetConfig.Member::isElectable)
+                .filter(member -> !set.parts().self().equals(known.ids().get(member.id())))
+                .toList();
+        Map<SetConfig.Member, CompletableFuture<Optional<Candidate>>> pending = new HashMap<>();
+        Set<SetConfig.Member> unprobed = new HashSet<>(members);
+        while (true) {
+            CompletableFuture<?>[] requests = members.stream()
+                    .map(member -> pending.computeIfAbsent(member, this::request))
+                    .toArray(CompletableFuture<?>[]::new);
+            var _ = operation.waitFor(CompletableFuture.allOf(requests), ROUND.toNanos());
+            List<Candidate> candidates = new ArrayList<>();
+            for (SetConfig.Member member : members) {
+                var request = pending.get(member);
+                if (request != null && request.isDone()) {
+                    request.join().ifPresent(candidates::add);
+                    pending.keySet().remove(member);
+                    unprobed.remove(member);
+                }
+            }
+            Optional<Candidate> best = candidates.stream()
+                    .filter(candidate -> Long.compareUnsigned(candidate.time(), wanted) >= 0)
+                    .max(Comparator.comparing(Candidate::time, Long::compareUnsigned)
+                            .thenComparingDouble(candidate -> candidate.member().priority()));
+            if (best.isPresent() || (deadline.hasPassed() && unprobed.isEmpty())) {
+                return best.map(candidate -> known.ids().get(candidate.member().id()));
+            }
+            operation.sleep(Duration.ofNanos(ReplicaSet.LOOK_AGAIN_NANOS));
+        }
+    }
+
+    private CompletableFuture<Optional<Candidate>> request(SetConfig.Member member) {
+        return CompletableFuture.supplyAsync(() -> probe(member), Thread::startVirtualThread)
+                .exceptionally(_ -> Optional.empty());
+    }
+
+    private Optional<Candidate> probe(SetConfig.Member member) {
+        Operation operation = Operation.ofProcess(
+                "replSetStepDown", "admin", Deadline.never(set.parts().clock()));
+        return set.probe(member, operation)
+                .map(MemberProbe::status)
+                .filter(status -> status.getBoolean("settled").getValue())
+                .filter(status -> !status.getBoolean("frozen").getValue())
+                .map(status -> new Candidate(member, status.getTimestamp("ts").getValue()));
+    }
+}
