@@ -85,10 +85,7 @@ final class ClusterFence {
         boolean routed = operation.options().shardVersion().isPresent()
                 || operation.options().databaseVersion().isPresent()
                 || (kind == MemberProcess.Kind.SHARD && UNVERSIONED_READS.contains(command));
-        // Routers are accepted with any name in --configdb.
-        if (routed || kind != MemberProcess.Kind.CONFIG) {
-            checkAddressee(operation);
-        }
+        checkAddressee(operation);
         if (routed && kind != MemberProcess.Kind.CONFIG && !hasShardIdentity.getAsBoolean()) {
             if (set.group().leadership().isEmpty()) {
                 throw set.notPrimary();
@@ -107,13 +104,19 @@ final class ClusterFence {
         RawCursor protocol = operation.request().find("$ostraka");
         if (protocol != null
                 && protocol.document().get(ClusterProtocol.REPLICA_SET) instanceof BsonString meant
-                && !meant.getValue().equals(set.name())) {
+                && !answersTo(meant.getValue())) {
             throw ErrorCode.NOT_PRIMARY_OR_SECONDARY
                     .because(
                             "A request for replica set '%s' reached a member of '%s'. If the replica set has moved, run sh.addShard() with its new addresses.",
-                            meant.getValue(), set.name())
+                            meant.getValue().replace(ClusterProtocol.CONFIG_SET_PREFIX, ""), set.name())
                     .with(new BsonDocument(RetryPolicy.DETACHED_FIELD, BsonBoolean.TRUE));
         }
+    }
+
+    private boolean answersTo(String name) {
+        return name.equals(set.name())
+                || name.equals(ClusterProtocol.CONFIG_SET_PREFIX + set.name())
+                || (kind == MemberProcess.Kind.CONFIG && name.startsWith(ClusterProtocol.CONFIG_SET_PREFIX));
     }
 
     private record Fenced<R>(Command<R> inner, ClusterFence fence) implements CommandDecorator<R> {

@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.wire.client.ClusterClient;
+import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.replicaset.ConfigRequests;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.Map;
@@ -16,7 +17,9 @@ public final class ConfigServers {
 
     /** @param connectionString as {@code --configdb} names it */
     public ConfigServers(ClusterClient client, String connectionString) {
-        this.set = new ReplicaSetClient(client, connectionString);
+        String name = connectionString.substring(0, Math.max(0, connectionString.indexOf('/')));
+        this.set =
+                new ReplicaSetClient(client.restrictedTo(ClusterProtocol.CONFIG_SET_PREFIX + name), connectionString);
     }
 
     public ReplicaSetClient set() {

@@ -118,7 +118,7 @@ public final class ConfigServer implements AutoCloseable {
         Changelog changelog = new Changelog(parts.address(), parts.clock(), parts.ids());
         ClusterCatalog catalog = new ClusterCatalog(parts.store(), changelog, parts.clock(), parts.ids());
         ShardClients shards =
-                new ShardClients(parts.client(), id -> catalog.shard(id).hosts());
+                new ShardClients(parts.client(), id -> catalog.shard(id).connectionString());
         CollectionChanges changes = new CollectionChanges(catalog);
         MovePlans plans = new MovePlans(catalog);
         Reshardings reshardings = new Reshardings(catalog);

@@ -96,7 +96,10 @@ public final class Mover implements AutoCloseable {
                                 ReceiveFailedRequest::parse)
                         .handle(this::failed),
                 CommandSpec.internal(ReceivedRequest.NAME, CommandRequirements.Kind.CONTROL, ReceivedRequest::parse)
-                        .handle((request, operation) -> received(request.plan().id(), operation)),
+                        .handle((request, operation) -> {
+                            parts.config().checkAddressee(request.plan().to());
+                            return received(request.plan().id(), operation);
+                        }),
                 CommandSpec.internal(
                                 AbortReceiveRequest.NAME, CommandRequirements.Kind.CONTROL, AbortReceiveRequest::parse)
                         .handle((request, operation) ->
@@ -197,6 +200,7 @@ public final class Mover implements AutoCloseable {
 
     /** The donor may ask twice at once, where the first answer was lost: only one of them begins. */
     private BsonDocument receive(ReceiveRequest request, Operation operation) {
+        parts.config().checkAddressee(request.plan().to());
         operation.awaitLock(receiving, parts.limits().callMillis() * 1_000_000);
         try {
             MigrationRecipient running = receipts.get(request.plan().id());

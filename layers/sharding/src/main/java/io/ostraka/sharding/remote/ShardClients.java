@@ -11,7 +11,6 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import io.ostraka.wire.replicaset.RetryPolicy;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,14 +29,14 @@ public final class ShardClients implements ShardCaller {
     private record Outage(String description, Deadline forgotten) {}
 
     private final ClusterClient client;
-    private final Function<ShardId, List<String>> hosts;
+    private final Function<ShardId, String> connectionStrings;
     private final Map<ShardId, ReplicaSetClient> clients = new ConcurrentHashMap<>();
     private final Map<ShardId, Outage> outages = new ConcurrentHashMap<>();
 
-    /** Creates the registry. {@code hosts} throws ShardNotFound for an unknown shard. */
-    public ShardClients(ClusterClient client, Function<ShardId, List<String>> hosts) {
+    /** Creates the registry. {@code connectionStrings} throws ShardNotFound for an unknown shard. */
+    public ShardClients(ClusterClient client, Function<ShardId, String> connectionStrings) {
         this.client = client;
-        this.hosts = hosts;
+        this.connectionStrings = connectionStrings;
     }
 
     @Override
@@ -73,7 +72,7 @@ public final class ShardClients implements ShardCaller {
 
     /** Runs a command on a shard's primary as part of an operation. */
     public RawDocument call(ShardId shard, String database, RawDocument command, Operation operation) {
-        String seeds = String.join(",", hosts.apply(shard));
+        String seeds = connectionStrings.apply(shard);
         if (seeds.isEmpty()) {
             throw HOST_UNREACHABLE.because("Shard '%s' has no members", shard);
         }

@@ -135,12 +135,12 @@ final class ReshardRecipient implements AutoCloseable {
 
     /** The shards at the addresses the config servers know. */
     private ShardClients peers() {
-        Map<ShardId, List<String>> hosts = new ConcurrentHashMap<>();
+        Map<ShardId, String> hosts = new ConcurrentHashMap<>();
         for (BsonValue shard : parts.config(new GetShardsRequest().toBson()).getArray("shards")) {
             ShardRow row = ShardRow.of(shard.asDocument());
-            hosts.put(row.id(), row.hosts());
+            hosts.put(row.id(), row.connectionString());
         }
-        return new ShardClients(parts.client(), shard -> hosts.getOrDefault(shard, List.of()));
+        return new ShardClients(parts.client(), shard -> hosts.getOrDefault(shard, ""));
     }
 
     private void make(ReshardReceiveRequest request, Operation operation) {

@@ -38,7 +38,16 @@ public final class ConfigLink {
     public ConfigLink(ClusterClient client, ClusterTimeSource time, Supplier<Optional<ShardIdentity>> identity) {
         this.time = time;
         this.identity = identity;
-        config = new ShardClients(client, ignored -> hosts(identity));
+        config = new ShardClients(client, ignored -> String.join(",", hosts(identity)));
+    }
+
+    /** Rejects a request for another shard, whose former address can now belong to this member. */
+    public void checkAddressee(ShardId meant) {
+        if (identity.get().filter(mine -> mine.shard().equals(meant)).isEmpty()) {
+            throw ErrorCode.HOST_UNREACHABLE.because(
+                    "A request for shard '%s' reached another replica set. If the shard has moved, run sh.addShard() with its new addresses.",
+                    meant);
+        }
     }
 
     private static List<String> hosts(Supplier<Optional<ShardIdentity>> identity) {

@@ -93,9 +93,9 @@ public final class ClusterClient implements AutoCloseable {
         this.replicaSet = replicaSet;
     }
 
-    /** Returns a client on the same connections, whose requests a member of any other replica set rejects. */
+    /** Returns a client on the same connections, whose requests a member of any other replica set rejects. An earlier restriction stays. */
     public ClusterClient restrictedTo(String name) {
-        return new ClusterClient(this, name);
+        return replicaSet.isEmpty() ? new ClusterClient(this, name) : this;
     }
 
     /**

@@ -6,6 +6,7 @@ import static io.ostraka.acceptance.recovery.ReplicaSets.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mongodb.MongoException;
 import com.mongodb.WriteConcern;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
@@ -269,5 +270,56 @@ class ClusterIdentityTest {
                         .runCommand(
                                 new Document("find", data(client).getNamespace().getCollectionName())))
                 .hasMessageContaining("reached a member of 'other'");
+    }
+
+    private Node addShard(String name) {
+        Node added = members.start(Kind.SHARD, root.resolve(name), ChildProcess.freePorts(1), name);
+        added.admin().run("{replSetInitiate: {}}");
+        new Admin(client).run("{addShard: '" + name + "/" + added.address() + "'}");
+        return added;
+    }
+
+    @Test
+    @Tag("long")
+    void aShardAtAnothersAddressTakesNoPartInItsMigrationsOrDdl() {
+        start(1, 1);
+        Node absent = addShard("absent");
+        Node other = addShard("other");
+        Admin admin = new Admin(client);
+        admin.run("{shardCollection: 'd.c', key: {_id: 1}}");
+        admin.run("{enableSharding: 'e', primaryShard: 'absent'}");
+        var unsharded = client.getDatabase("e").getCollection("c");
+        unsharded.insertMany(documents(0, 20, 1));
+        List.of(absent, other).forEach(Node::close);
+        Node moved =
+                members.start(Kind.SHARD, other.directory(), absent.process().port(), "other");
+        moved.admin()
+                .run("{replSetReconfig: {_id: 'other', version: 2, members: [{_id: 0, host: '" + moved.address()
+                        + "'}]}, force: true}");
+        for (String command : List.of("moveChunk: 'd.c', find: {_id: 1}, to: 'absent'", "movePrimary: 'e', to: 'rs'")) {
+            assertThatThrownBy(() -> admin.run("{" + command + ", maxTimeMS: 3000}"))
+                    .as(command)
+                    .isInstanceOf(MongoException.class);
+        }
+        assertThat(data(moved.client()).countDocuments()).isZero();
+
+        moved.close();
+        members.start(Kind.SHARD, absent.directory(), absent.process().port(), "absent");
+        assertThat(data(client).countDocuments()).isEqualTo(100);
+        assertThat(unsharded.countDocuments()).isEqualTo(20);
+    }
+
+    @Test
+    @Tag("long")
+    void aConfigShardServesARouterWithAnyNameInConfigdb() {
+        start(1, 1);
+        new Admin(client).run("{transitionFromDedicatedConfigServer: 1}");
+        new Admin(client).run("{movePrimary: 'd', to: 'config'}");
+        try (RouterProcess misnamed = RouterProcess.start(
+                        InProcess.settings(0, Optional.empty()),
+                        "any/" + config.getFirst().address());
+                MongoClient other = MongoClients.create("mongodb://" + misnamed.address())) {
+            assertThat(data(other).countDocuments()).isEqualTo(100);
+        }
     }
 }
