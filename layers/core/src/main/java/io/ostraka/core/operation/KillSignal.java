@@ -35,12 +35,14 @@ final class KillSignal {
         CompletableFuture<Void> woken = new CompletableFuture<>();
         others.add(woken);
         try {
-            var unused = future.whenComplete((_, _) -> woken.complete(null));
+            // Unlike a callback on the future itself, this one is unlinked when the wait ends.
+            var unused = CompletableFuture.anyOf(future, woken).whenComplete((_, _) -> woken.complete(null));
             if (!killed.isDone()) {
                 boolean ignored = clock.await(woken, nanosAtMost);
             }
         } finally {
             others.remove(woken);
+            woken.complete(null);
         }
     }
 

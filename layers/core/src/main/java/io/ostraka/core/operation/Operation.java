@@ -426,8 +426,7 @@ public final class Operation {
     }
 
     /**
-     * Waits for a future and returns whether it completed. Throws as {@link #checkAlive} does. The future must not be
-     * long-lived, or callbacks accumulate on it.
+     * Waits for a future and returns whether it completed. Throws as {@link #checkAlive} does. It leaves no callback on the future.
      */
     public boolean waitFor(CompletableFuture<?> future, long nanosAtMost) {
         try {

@@ -8,9 +8,9 @@ import java.util.function.BooleanSupplier;
 public final class Bell {
     private final AtomicReference<CompletableFuture<Void>> next = new AtomicReference<>(new CompletableFuture<>());
 
-    /** Completed with the next ring after this call. Ask first, then look, then wait. */
+    /** Completed with the next ring after this call. Ask first, then look, then wait. The caller must not complete it. */
     public CompletableFuture<Void> next() {
-        return next.get().copy();
+        return next.get();
     }
 
     /** Called after each change. */

@@ -54,7 +54,7 @@ public final class Progress {
      * each leaves a trace until the next change.
      */
     public synchronized CompletableFuture<Void> catalogChangeAfter(long changes) {
-        return catalogChanges > changes ? CompletableFuture.completedFuture(null) : catalogChange.copy();
+        return catalogChanges > changes ? CompletableFuture.completedFuture(null) : catalogChange;
     }
 
     /** Completed when so many bytes of oplog rows have been written since the member was opened. */

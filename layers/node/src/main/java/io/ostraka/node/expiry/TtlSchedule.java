@@ -45,6 +45,6 @@ public final class TtlSchedule {
 
     /** Completed when the pause changes. */
     synchronized CompletableFuture<Void> change() {
-        return change.copy();
+        return change;
     }
 }

@@ -29,7 +29,7 @@ public final class WriteGate {
                     inside++;
                     return;
                 }
-                opened = open.copy();
+                opened = open;
             }
             boolean unused = operation.examined().waitForLock(() -> operation.waitFor(opened, LOOKS_NANOS));
         }

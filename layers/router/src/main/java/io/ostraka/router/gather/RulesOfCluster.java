@@ -56,7 +56,7 @@ public final class RulesOfCluster implements QueryRules {
      * @throws CommandException where they do not answer
      */
     public ClusterRules read(Operation operation) {
-        if (!operation.waitFor(registered.copy(), ANSWERS_MILLIS * 1_000_000)) {
+        if (!operation.waitFor(registered, ANSWERS_MILLIS * 1_000_000)) {
             throw ErrorCode.CONFIG_SERVER_UNREACHABLE.because(
                     "This router has not registered with the config servers yet");
         }
