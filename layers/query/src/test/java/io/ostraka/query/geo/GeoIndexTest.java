@@ -189,7 +189,11 @@ class GeoIndexTest {
         List<RawDocument> found = run(plan, source);
         assertThat(found)
                 .as(() -> PlanPrinter.tree(plan))
-                .containsExactlyInAnyOrderElementsOf(scanned(documents, filter));
+                .containsExactlyInAnyOrderElementsOf(scanned(documents, filter).stream()
+                        .filter(document -> near.counts(GeoTests.nearest(document, field.path(), near)
+                                .orElseThrow()
+                                .distance()))
+                        .toList());
         assertThat(found.stream()
                         .map(document -> GeoTests.nearest(document, field.path(), near)
                                 .orElseThrow()

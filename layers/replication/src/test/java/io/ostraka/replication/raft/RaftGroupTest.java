@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -240,9 +241,10 @@ class RaftGroupTest {
     void anInterruptedCheckpointTransferKeepsItsCompleteTables() throws Exception {
         kept = 0;
         Queue<String> delivered = new ConcurrentLinkedQueue<>();
+        AtomicBoolean damaged = new AtomicBoolean();
         Set<String> broken = ConcurrentHashMap.newKeySet();
         intercept = (member, request) -> {
-            if (request[0] == RaftMessages.RESUME && delivered.size() == 2) {
+            if (request[0] == RaftMessages.RESUME && delivered.size() == 2 && !damaged.getAndSet(true)) {
                 Files.writeString(
                         Directories.list(file(nodes.get(member), "received"), ".*")
                                 .getFirst(),
