@@ -178,19 +178,24 @@ final class EditGroup implements WaitingEdits.Candidate {
             return true;
         }
         WaitingEdits.Waiting waiting = term.waiting().add(ident, id, this);
+        boolean locked;
         try {
-            if (locks.documentUnless(ident, id, shardKey, waiting.taken(), operation)) {
-                return true;
-            }
+            locked = locks.documentUnless(ident, id, shardKey, waiting.taken(), operation);
         } finally {
             if (!term.waiting().remove(ident, id, waiting)) {
                 // Another thread is evaluating this edit and must finish first.
                 var _ = waiting.evaluated().join();
             }
         }
+        // The holder may have committed this edit and released the lock before this thread asked for it.
+        if (locked && !waiting.evaluated().isDone()) {
+            return true;
+        }
         Optional<WaitingEdits.Along> along = waiting.evaluated().join();
         if (along.isEmpty()) {
-            locks.document(ident, id, shardKey, operation);
+            if (!locked) {
+                locks.document(ident, id, shardKey, operation);
+            }
             return true;
         }
         parts.proposer().await(locks, along.get().fate(), along.get().changes(), operation);
