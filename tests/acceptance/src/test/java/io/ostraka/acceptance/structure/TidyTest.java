@@ -26,7 +26,8 @@ class TidyTest {
     private static List<Path> files(Path directory, String suffix) throws IOException {
         List<Path> found = new ArrayList<>();
         boolean module = Files.exists(directory.resolve("pom.xml"));
-        for (Path entry : Directories.list(directory, module ? "(?!(target|node_modules)$)[^.].*" : ".*")) {
+        for (Path entry :
+                Directories.list(directory, module ? "(?!(target|node_modules)$)[^.].*" : "(?!node_modules$).*")) {
             if (Files.isDirectory(entry)) {
                 found.addAll(files(entry, suffix));
             } else if (entry.toString().endsWith(suffix)) {
