@@ -20,7 +20,7 @@ case "${1:-}" in
     excluded=none
     set -- -Dtest.groups=reference -Dtest.jit=4 -Dostraka.reference="$reference" "$@" ;;
   # The other suites run serially: they measure times, or share MongoDB deployments.
-  *) set -- -T2 -Dtest.forks=2 "$@" ;;
+  *) set -- -T2 -Dtest.forks=2 -Dsurefire.timeout=2400 "$@" ;;
 esac
 
 started=$(date +%s)

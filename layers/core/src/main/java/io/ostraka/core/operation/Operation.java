@@ -412,7 +412,9 @@ public final class Operation {
 
     /** Waits for a result, and throws the exception from {@code late} after the timeout. */
     public <T> T await(CompletableFuture<T> future, long nanosAtMost, Supplier<CommandException> late) {
-        if (!waitFor(future, nanosAtMost)) {
+        park(future, nanosAtMost);
+        if (!future.isDone()) {
+            checkAlive();
             throw late.get();
         }
         try {
@@ -427,8 +429,17 @@ public final class Operation {
 
     /**
      * Waits for a future and returns whether it completed. Throws as {@link #checkAlive} does. It leaves no callback on the future.
+     * A failed future does not hide a kill, because a loop that waits for it again would never end.
      */
     public boolean waitFor(CompletableFuture<?> future, long nanosAtMost) {
+        park(future, nanosAtMost);
+        if (!future.isDone() || future.isCompletedExceptionally()) {
+            checkAlive();
+        }
+        return future.isDone();
+    }
+
+    private void park(CompletableFuture<?> future, long nanosAtMost) {
         try {
             if (!future.isDone()) {
                 slice.release();
@@ -440,10 +451,6 @@ public final class Operation {
             Thread.currentThread().interrupt();
             throw INTERRUPTED.because("operation was interrupted");
         }
-        if (!future.isDone()) {
-            checkAlive();
-        }
-        return future.isDone();
     }
 
     /** Waits for a condition that is checked after each signal. Returns false if {@code until} passes first. */
