@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -192,10 +193,14 @@ final class Optimizer {
         if (expression instanceof BsonDocument call) {
             return call.size() == 1
                     && COMPARING_OPERATORS.contains(call.getFirstKey())
-                    && call.values().stream().allMatch(Optimizer::onlyCompares);
+                    && call.values().stream()
+                            .flatMap(arguments ->
+                                    arguments.isArray() ? arguments.asArray().stream() : Stream.of(arguments))
+                            .allMatch(Optimizer::onlyCompares);
         }
-        if (expression instanceof BsonArray arguments) {
-            return arguments.stream().allMatch(Optimizer::onlyCompares);
+        if (expression instanceof BsonArray array) {
+            // Building an array can exceed the memory limit.
+            return array.isEmpty();
         }
         // System variables, which are in upper case, can be unavailable.
         return !(expression instanceof BsonString text

@@ -80,7 +80,7 @@ class VisibilityTest {
 
     @ParameterizedTest
     @MethodSource("servers")
-    void aPatternCannotFailOnADocumentThatAViewRemoves(Server server) {
+    void aConditionCannotFailOnADocumentThatAViewRemoves(Server server) {
         run(
                 server.root,
                 "{insert: 'texts', documents: [{g: [1], v: 'ab'}, {g: [], v: '" + "ab".repeat(1_500_000) + "'}]}");
@@ -88,10 +88,12 @@ class VisibilityTest {
         run(
                 server.root,
                 "{create: 'computed', viewOn: 'texts', pipeline: [{$set: {n: {$size: '$g'}}}, {$match: {n: 1}}]}");
-        String match = "{$match: {v: /^((a)|(b))*$/}}";
-        assertThat(code(server.root, aggregate("texts", match, ""))).isEqualTo(146);
-        for (String view : List.of("unwound", "computed")) {
-            assertThat(rows(server.root, aggregate(view, match, ""))).hasSize(1);
+        for (String match : List.of(
+                "{$match: {v: /^((a)|(b))*$/}}", "{$match: {$expr: {$ne: [[" + "'$v',".repeat(300) + "], 1]}}}")) {
+            assertThat(code(server.root, aggregate("texts", match, ""))).isEqualTo(146);
+            for (String view : List.of("unwound", "computed")) {
+                assertThat(rows(server.root, aggregate(view, match, ""))).hasSize(1);
+            }
         }
     }
 
