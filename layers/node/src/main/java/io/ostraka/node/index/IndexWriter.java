@@ -26,6 +26,7 @@ import io.ostraka.node.write.Term;
 import io.ostraka.node.write.WriteParts;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.replication.Leadership;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +50,11 @@ public final class IndexWriter {
 
     public IndexWriter(WriteParts parts) {
         this.parts = parts;
+    }
+
+    /** Returns the period as primary in which a build would start now. Throws if this member is not primary. */
+    public Leadership leadership() {
+        return parts.terms().current().leadership();
     }
 
     /**

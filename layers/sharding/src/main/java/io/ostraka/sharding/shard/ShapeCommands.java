@@ -1,5 +1,6 @@
 package io.ostraka.sharding.shard;
 
+import static io.ostraka.core.error.ErrorCode.INDEX_BUILD_ABORTED;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
 import io.ostraka.command.dispatch.Command;
@@ -16,6 +17,7 @@ import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.set.FormatVersion;
 import io.ostraka.node.view.Views;
 import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.replication.Leadership;
 import io.ostraka.sharding.protocol.IndexRequests.BuildIndexesRequest;
 import io.ostraka.sharding.protocol.IndexRequests.DropShardIndexesRequest;
 import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
@@ -48,11 +50,27 @@ public final class ShapeCommands {
     /** How long an answer is kept waiting for the end of a build. */
     private static final long ANSWER_NANOS = 1_000_000_000L;
 
+    /** How long a result is kept for a coordinator that has stopped polling. A later poll starts another build. */
+    private static final long RESULT_RETENTION_NANOS = 60_000_000_000L;
+
+    /** A result is valid only in its term, because another primary may have dropped the index. */
+    private record BuildKey(Leadership leadership, BuildIndexesRequest request) {
+        boolean isDroppedBy(DropShardIndexesRequest drop) {
+            return request.uuid().equals(drop.uuid())
+                    && request.indexes().stream()
+                            .anyMatch(index -> index.get("name") instanceof BsonString name
+                                    && drop.names().contains(name.getValue()));
+        }
+    }
+
+    private record Build(
+            Operation operation, CompletableFuture<IndexWriter.Created> result, CompletableFuture<Void> forgotten) {}
+
     private final Views views;
     private final IndexWriter indexWriter;
     private final FormatVersion format;
     private final Clock clock;
-    private final Map<BuildIndexesRequest, CompletableFuture<IndexWriter.Created>> builds = new ConcurrentHashMap<>();
+    private final Map<BuildKey, Build> builds = new ConcurrentHashMap<>();
 
     public ShapeCommands(Views views, IndexWriter indexWriter, FormatVersion format, Clock clock) {
         this.views = views;
@@ -99,52 +117,66 @@ public final class ShapeCommands {
     }
 
     private BsonDocument createIndexes(BuildIndexesRequest request, Operation operation) {
-        CompletableFuture<IndexWriter.Created> build = builds.computeIfAbsent(request, this::begin);
+        BuildKey key = new BuildKey(indexWriter.leadership(), request);
+        Build build = builds.computeIfAbsent(key, this::begin);
+        if (!operation.waitFor(build.result(), ANSWER_NANOS)) {
+            return new BsonDocument("done", BsonBoolean.FALSE);
+        }
+        forget(key, build);
+        IndexWriter.Created created = operation.await(build.result());
+        BsonDocument reply = new BsonDocument("done", BsonBoolean.TRUE)
+                .append("numIndexesBefore", new BsonInt32(created.before()))
+                .append("numIndexesAfter", new BsonInt32(created.after()))
+                .append("createdCollectionAutomatically", BsonBoolean.FALSE);
+        return created.before() == created.after()
+                ? reply.append("note", new BsonString("all indexes already exist"))
+                : reply;
+    }
+
+    private Build begin(BuildKey key) {
+        Build build = new Build(buildOperation(), new CompletableFuture<>(), new CompletableFuture<>());
+        Thread unused = Thread.ofVirtual()
+                .name("build indexes of " + key.request().namespace())
+                .start(() -> {
+                    run(key.request(), build);
+                    var _ = buildOperation().waitFor(build.forgotten(), RESULT_RETENTION_NANOS);
+                    forget(key, build);
+                });
+        return build;
+    }
+
+    private Operation buildOperation() {
+        return Operation.ofProcess("createIndexes", "admin", Deadline.never(clock));
+    }
+
+    private void run(BuildIndexesRequest request, Build build) {
         try {
-            if (!operation.waitFor(build, ANSWER_NANOS)) {
-                return new BsonDocument("done", BsonBoolean.FALSE);
-            }
-            IndexWriter.Created created = operation.await(build);
-            BsonDocument reply = new BsonDocument("done", BsonBoolean.TRUE)
-                    .append("numIndexesBefore", new BsonInt32(created.before()))
-                    .append("numIndexesAfter", new BsonInt32(created.after()))
-                    .append("createdCollectionAutomatically", BsonBoolean.FALSE);
-            return created.before() == created.after()
-                    ? reply.append("note", new BsonString("all indexes already exist"))
-                    : reply;
-        } finally {
-            if (build.isDone()) {
-                builds.remove(request, build);
-            }
+            CollectionEntry entry = entry(request.namespace(), request.uuid());
+            List<IndexDefinition> definitions =
+                    IndexSpecs.resolve(views.catalog(), format.current(), entry.namespace(), request.indexes());
+            build.result().complete(indexWriter.create(request.namespace(), definitions, build.operation()));
+        } catch (RuntimeException failed) {
+            build.result().completeExceptionally(failed);
         }
     }
 
-    private CompletableFuture<IndexWriter.Created> begin(BuildIndexesRequest request) {
-        Operation operation = Operation.ofProcess("createIndexes", "admin", Deadline.never(clock));
-        CompletableFuture<IndexWriter.Created> end = new CompletableFuture<>();
-        Thread unused = Thread.ofVirtual()
-                .name("build indexes of " + request.namespace())
-                .start(() -> {
-                    try {
-                        CollectionEntry entry = entry(request.namespace(), request.uuid());
-                        List<IndexDefinition> definitions = IndexSpecs.resolve(
-                                views.catalog(), format.current(), entry.namespace(), request.indexes());
-                        end.complete(indexWriter.create(request.namespace(), definitions, operation));
-                    } catch (RuntimeException failed) {
-                        end.completeExceptionally(failed);
-                    }
-                });
-        return end;
+    private void forget(BuildKey key, Build build) {
+        builds.remove(key, build);
+        build.forgotten().complete(null);
     }
 
     private BsonDocument dropIndexes(DropShardIndexesRequest request, Operation operation) {
+        // A build that waits for a lock, or for an equal build, would create its index after the drop.
+        builds.forEach((key, build) -> {
+            if (key.isDroppedBy(request)) {
+                build.operation()
+                        .kill(INDEX_BUILD_ABORTED.because(
+                                "The index build on %s was aborted: the index was dropped", request.namespace()));
+                var _ = operation.waitFor(build.result(), ANSWER_NANOS);
+                forget(key, build);
+            }
+        });
         int before = indexWriter.dropPresent(request.namespace(), request.uuid(), request.names(), operation);
-        // A coordinator that rolls back has stopped polling. The next equal request must start a new build.
-        builds.keySet()
-                .removeIf(build -> build.uuid().equals(request.uuid())
-                        && build.indexes().stream()
-                                .anyMatch(index -> index.get("name") instanceof BsonString name
-                                        && request.names().contains(name.getValue())));
         return new BsonDocument("nIndexesWas", new BsonInt32(before));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
+import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
@@ -74,6 +75,21 @@ class IndexesOfShardsTest {
         client.getDatabase(DATABASE).runCommand(create);
         assertThat(indexes(0)).contains("tags");
         assertThat(indexes(1)).contains("tags");
+    }
+
+    @Test
+    void aBuildThatWaitsForALockDoesNotStartAfterItsRollback() {
+        things.insertMany(List.of(new Document("k", 1), new Document("k", 1)));
+        try (ClientSession session = client.startSession()) {
+            session.startTransaction();
+            things.insertOne(session, new Document("k", 20));
+            assertThatThrownBy(() -> things.createIndex(Indexes.ascending("k", "u"), new IndexOptions().unique(true)))
+                    .hasMessageContaining("E11000");
+            session.abortTransaction();
+        }
+        // These inserts would queue behind a build that still waited.
+        things.insertMany(List.of(new Document("k", 20), new Document("k", 20)));
+        assertThat(indexes(1)).containsExactly("_id_", "k_1");
     }
 
     private void move(int key, String to) {
