@@ -45,8 +45,18 @@ public record ShardWriteConcern(ClusterServices services) implements WriteConcer
                     : await(new TreeSet<>(shards(command, operation)), concern, operation);
         }
         Set<ShardId> shards = new TreeSet<>(shards(command, operation));
+        boolean missingDatabase = shards.isEmpty();
         return () -> {
             shards.addAll(shards(command, operation));
+            // An earlier attempt may have removed the routing information without meeting the concern.
+            if (command.name().equals("drop")) {
+                for (Namespace target : targets(command, operation)) {
+                    shards.addAll(new FormerOwners(services)
+                            .ofCollection(TimeSeries.behind(target).orElse(target), operation));
+                }
+            } else if (command.name().equals("dropDatabase") && missingDatabase) {
+                shards.addAll(new FormerOwners(services).ofDatabase(operation.database(), operation));
+            }
             return await(shards, concern, operation);
         };
     }

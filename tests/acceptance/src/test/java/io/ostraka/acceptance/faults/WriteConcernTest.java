@@ -110,6 +110,10 @@ class WriteConcernTest {
                     "{delete: 'c', deletes: [{q: {x: 1}, limit: 1}, {q: {k: 3}, limit: 1}]")) {
                 check(client, List.of(write, write), "{w: 2}", 100);
             }
+            check(client, List.of("{drop: 'c'", "{drop: 'c'"), "{w: 2}", 100);
+            check(client, List.of("{drop: 'never'"), "{w: 2}", 0);
+            check(client, SHARDING.subList(0, 2), "{w: 1}", 0);
+            check(client, List.of("{dropDatabase: 1", "{dropDatabase: 1"), "{w: 2}", 100);
         }
     }
 

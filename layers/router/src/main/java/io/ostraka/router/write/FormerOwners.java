@@ -1,0 +1,49 @@
+package io.ostraka.router.write;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.router.gather.ClusterServices;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonRegularExpression;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** Finds the shards that last held a dropped collection or database. {@code config.placementHistory} lists them for a day. */
+@NullMarked
+record FormerOwners(ClusterServices services) {
+    private static final String LAST_OWNERS = """
+            {aggregate: 'placementHistory', cursor: {batchSize: 100000}, pipeline: [
+              {$match: {shards: {$ne: []}}},
+              {$group: {_id: '$nss', shards: {$top: {sortBy: {timestamp: -1}, output: '$shards'}}}},
+              {$unwind: '$shards'},
+              {$group: {_id: '$shards'}}]}
+            """;
+
+    List<ShardId> ofCollection(Namespace namespace, Operation operation) {
+        return find(new BsonString(namespace.toString()), operation);
+    }
+
+    List<ShardId> ofDatabase(String database, Operation operation) {
+        return find(new BsonRegularExpression("^" + Pattern.quote(database) + "([.]|$)"), operation);
+    }
+
+    private List<ShardId> find(BsonValue names, Operation operation) {
+        BsonDocument command = BsonDocument.parse(LAST_OWNERS);
+        command.getArray("pipeline").addFirst(new BsonDocument("$match", new BsonDocument("nss", names)));
+        BsonArray owners = services.config()
+                .run("config", RawDocument.of(command), true, operation)
+                .toBson()
+                .getDocument("cursor")
+                .getArray("firstBatch");
+        // A former owner may have been removed from the cluster.
+        return services.shards().all(operation).stream()
+                .filter(shard -> owners.contains(new BsonDocument("_id", new BsonString(shard.name()))))
+                .toList();
+    }
+}
