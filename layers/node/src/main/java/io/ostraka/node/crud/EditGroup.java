@@ -4,7 +4,6 @@ import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.UPDATED_TOO_LARGE;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -178,24 +177,19 @@ final class EditGroup implements WaitingEdits.Candidate {
             return true;
         }
         WaitingEdits.Waiting waiting = term.waiting().add(ident, id, this);
-        boolean locked;
         try {
-            locked = locks.documentUnless(ident, id, shardKey, waiting.taken(), operation);
+            if (locks.documentUnless(ident, id, shardKey, waiting.taken(), operation)) {
+                return true;
+            }
         } finally {
             if (!term.waiting().remove(ident, id, waiting)) {
                 // Another thread is evaluating this edit and must finish first.
                 var _ = waiting.evaluated().join();
             }
         }
-        // The holder may have committed this edit and released the lock before this thread asked for it.
-        if (locked && !waiting.evaluated().isDone()) {
-            return true;
-        }
         Optional<WaitingEdits.Along> along = waiting.evaluated().join();
         if (along.isEmpty()) {
-            if (!locked) {
-                locks.document(ident, id, shardKey, operation);
-            }
+            locks.document(ident, id, shardKey, operation);
             return true;
         }
         parts.proposer().await(locks, along.get().fate(), along.get().changes(), operation);
@@ -273,7 +267,8 @@ final class EditGroup implements WaitingEdits.Candidate {
             recorded.session().addTo(changes, collection.uuid(), theirs);
             operation.proposes();
             return Optional.of(changes);
-        } catch (CommandException later) {
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError later) {
+            // The edit's own writer repeats it and reports the failure.
             edited.clear();
             matched = 0;
             return Optional.empty();

@@ -78,6 +78,10 @@ final class ExclusiveLocks {
         Map<Resource, Cell> stripe = stripe(resource);
         Waiter waiter;
         synchronized (stripe) {
+            // The holder may have completed it and released the lock before this call.
+            if (unless.isDone()) {
+                return false;
+            }
             Cell cell = stripe.get(resource);
             if (cell == null) {
                 stripe.put(resource, new Cell(set));

@@ -74,6 +74,23 @@ class LockTest {
     }
 
     @Test
+    void aDelayedWaiterGetsNoLockAfterTheHolderHasAppliedItsEdit() {
+        RecordId id = RecordId.of(1);
+        CompletableFuture<Void> taken = new CompletableFuture<>();
+        try (LockSet waiter = tables.begin();
+                LockSet next = tables.begin()) {
+            try (LockSet holder = tables.begin()) {
+                holder.document(1, id, Optional.empty(), test.operation());
+                assertThat(waiter.tryDocument(1, id, Optional.empty())).isFalse();
+                taken.complete(null);
+            }
+            assertThat(waiter.documentUnless(1, id, Optional.empty(), taken, test.operation()))
+                    .isFalse();
+            assertThat(next.tryDocument(1, id, Optional.empty())).isTrue();
+        }
+    }
+
+    @Test
     void aDocumentHasOneHolderAndIsHandedOnInOrder() throws Exception {
         LockSet first = tables.begin();
         first.document(1, RecordId.of(1), Optional.empty(), within(1000));
