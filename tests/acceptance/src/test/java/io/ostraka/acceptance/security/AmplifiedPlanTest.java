@@ -1,51 +1,31 @@
 package io.ostraka.acceptance.security;
 
 import static io.ostraka.acceptance.security.WireClient.code;
-import static io.ostraka.acceptance.security.WireClient.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawDocument;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.function.IntFunction;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Sends queries that the planner could multiply in size or in work, to servers with a 512 MB heap. */
 @Tag("long")
 @Timeout(120)
-class AmplifiedPlanTest {
+class AmplifiedPlanTest extends SmallServersFixture {
     private static final int MAX_TIME_MS_EXPIRED = 50;
     private static final String NAME = "x".repeat(200_000);
-    private static final SmallServers SERVERS = new SmallServers();
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws IOException {
-        SERVERS.start(directory);
+    void createCollection() throws IOException {
         for (String setup : List.of(
                 "{createIndexes: 'plans', indexes: [{key: {a: 1}, name: 'a'}, {key: {b: 1}, name: 'b'}]}",
                 "{insert: 'plans', documents: [{a: -1, b: 1}, {a: 1, b: 1, " + NAME + ": ["
                         + join(5_000, Integer::toString) + "]}]}")) {
             assertThat(code(send(setup))).isZero();
         }
-    }
-
-    @AfterAll
-    static void stop() {
-        SERVERS.close();
-    }
-
-    @AfterEach
-    void serversStillWork() throws IOException {
-        SERVERS.assertServing(SERVERS.router);
     }
 
     @Test
@@ -75,20 +55,10 @@ class AmplifiedPlanTest {
                 .isEqualTo(MAX_TIME_MS_EXPIRED);
     }
 
-    private static void assertResults(int count, String stages) throws IOException {
+    private void assertResults(int count, String stages) throws IOException {
         RawDocument reply = send("{aggregate: 'plans', cursor: {}, pipeline: [" + stages + "]}");
         assertThat(code(reply)).as("%s", reply.get("errmsg")).isZero();
         assertThat(reply.toBson().getDocument("cursor").getArray("firstBatch").size())
                 .isEqualTo(count);
-    }
-
-    private static RawDocument send(String json) throws IOException {
-        try (WireClient client = new WireClient(SERVERS.router, "root")) {
-            return client.send(command(json));
-        }
-    }
-
-    private static String join(int count, IntFunction<String> element) {
-        return IntStream.range(0, count).mapToObj(element).collect(Collectors.joining(","));
     }
 }

@@ -1,54 +1,29 @@
 package io.ostraka.acceptance.security;
 
 import static io.ostraka.acceptance.security.WireClient.code;
-import static io.ostraka.acceptance.security.WireClient.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawDocument;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.IntFunction;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bson.BsonArray;
 import org.bson.BsonInt32;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Sends small writes whose documents, index keys or replies would not fit in a 512 MB heap. */
 @Tag("long")
 @Timeout(600)
-class AmplifiedWriteTest {
-    private static final int EXCEEDED_MEMORY_LIMIT = 146;
+class AmplifiedWriteTest extends SmallServersFixture {
     private static final int UPDATED_TOO_LARGE = 17419;
     private static final String TEXT = "x".repeat(200_000);
-    private static final SmallServers SERVERS = new SmallServers();
-
-    @BeforeAll
-    static void start(@TempDir Path directory) throws IOException {
-        SERVERS.start(directory);
-    }
-
-    @AfterAll
-    static void stop() {
-        SERVERS.close();
-    }
-
-    @AfterEach
-    void serversStillWork() throws IOException {
-        SERVERS.assertServing(SERVERS.router);
-    }
 
     @Test
     void anUpdateThatMultipliesItsInputFailsAndChangesNothing() throws IOException {
@@ -179,29 +154,19 @@ class AmplifiedWriteTest {
                 .isEqualTo(50);
     }
 
-    private static RawDocument update(String collection, String update) throws IOException {
+    private RawDocument update(String collection, String update) throws IOException {
         return run("{update: '" + collection + "', updates: [{q: {}, multi: true, u: " + update + "}]}");
     }
 
-    private static RawDocument run(String json) throws IOException {
+    private RawDocument run(String json) throws IOException {
         RawDocument reply = send(json);
         assertThat(code(reply)).as("%s", reply.get("errmsg")).isZero();
         return reply;
-    }
-
-    private static RawDocument send(String json) throws IOException {
-        try (WireClient client = new WireClient(SERVERS.router, "root")) {
-            return client.send(command(json));
-        }
     }
 
     private static List<Integer> errors(RawDocument reply) {
         return reply.toBson().getArray("writeErrors", new BsonArray()).stream()
                 .map(error -> error.asDocument().getInt32("code").getValue())
                 .toList();
-    }
-
-    private static String join(int count, IntFunction<String> element) {
-        return IntStream.range(0, count).mapToObj(element).collect(Collectors.joining(","));
     }
 }

@@ -12,7 +12,6 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,11 +34,8 @@ import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -48,26 +44,14 @@ import org.junit.jupiter.params.provider.MethodSource;
  * chosen by {@code ostraka.input.seed}. {@code ostraka.input.commands} selects commands by a regular expression.
  */
 @Timeout(value = 4, unit = TimeUnit.HOURS)
-class OversizedInputTest {
+class OversizedInputTest extends SmallServersFixture {
     private static final long SEED = Long.getLong("ostraka.input.seed", 1);
     private static final int SMALL = 60_000;
     private static final int LARGEST = 15_000_000;
-    private static final int EXCEEDED_MEMORY_LIMIT = 146;
     private static final Pattern TOO_LARGE = Pattern.compile("needs about (\\d+) bytes, but the limit is (\\d+)");
-    private static final SmallServers SERVERS = new SmallServers();
 
-    @BeforeAll
-    static void start(@TempDir Path directory) throws IOException {
-        SERVERS.start(directory);
-    }
-
-    @AfterAll
-    static void stop() {
-        SERVERS.close();
-    }
-
-    static List<String> hosts() {
-        return List.of(SERVERS.member, SERVERS.router);
+    List<String> hosts() {
+        return List.of(servers.member, servers.router);
     }
 
     @ParameterizedTest
@@ -100,7 +84,7 @@ class OversizedInputTest {
                         }
                     }
                 }
-                SERVERS.assertServing(host);
+                servers.assertServing(host);
             }
         }
         assertThat(failures).as("seed %d", SEED).isEmpty();
@@ -212,7 +196,7 @@ class OversizedInputTest {
                             .build());
                 }
                 assertThat(code(reply)).as("%s", reply).isEqualTo(EXCEEDED_MEMORY_LIMIT);
-                SERVERS.assertServing(host);
+                servers.assertServing(host);
                 cursors.forEach(cursor -> close(root, cursor));
                 Awaiting.await(() -> code(reader.send(request)) == 0);
             }
@@ -241,7 +225,7 @@ class OversizedInputTest {
             root.run("{create: 'plain', $db: 'large'}");
             root.run("{dropDatabase: 1, $db: 'large'}");
         }
-        SERVERS.assertServing(host);
+        servers.assertServing(host);
     }
 
     @ParameterizedTest
@@ -321,7 +305,7 @@ class OversizedInputTest {
             }
             root.run("{drop: 'wide'}");
         }
-        SERVERS.assertServing(host);
+        servers.assertServing(host);
     }
 
     @ParameterizedTest
@@ -407,7 +391,7 @@ class OversizedInputTest {
                             command("{find: 'c', filter: {s: {$in: [" + patterns + "]}}, maxTimeMS: 200}"))))
                     .isEqualTo(50);
         }
-        SERVERS.assertServing(host);
+        servers.assertServing(host);
     }
 
     /** Each request is small, but two of its parts multiply. */
@@ -463,7 +447,7 @@ class OversizedInputTest {
                             .isNotIn(ErrorCode.INTERNAL_ERROR.number(), ErrorCode.HOST_UNREACHABLE.number());
                 }
             }
-            SERVERS.assertServing(host);
+            servers.assertServing(host);
         }
     }
 
@@ -479,7 +463,7 @@ class OversizedInputTest {
                 reader.run("{find: 'missing" + i + "', lsid: {id: UUID('" + new UUID(1, i) + "')}}");
             }
         }
-        SERVERS.assertServing(host);
+        servers.assertServing(host);
     }
 
     private static String fields(String value) {
