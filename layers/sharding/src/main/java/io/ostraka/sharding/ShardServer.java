@@ -26,6 +26,7 @@ import io.ostraka.sharding.shard.AbandonedBlocks;
 import io.ostraka.sharding.shard.AddressNews;
 import io.ostraka.sharding.shard.CollectionPreparation;
 import io.ostraka.sharding.shard.ConfigLink;
+import io.ostraka.sharding.shard.DataSizesCommand;
 import io.ostraka.sharding.shard.HasRunCommand;
 import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.PlacementCommands;
@@ -265,6 +266,7 @@ public final class ShardServer implements AutoCloseable {
         all.addAll(resharder.commands());
         all.add(SplitCommand.of(splitter, member.views()));
         all.add(SplitCommand.sizes(member.views()));
+        all.add(DataSizesCommand.of(member.views(), member.parts().proposer().reserve()::spareBytes));
         all.add(HasRunCommand.of(member.sessions()));
         all.addAll(new ShapeCommands(
                         member.views(),

@@ -214,7 +214,7 @@ final class ClusterCommand {
 
     private String greeting(EmbeddedCluster cluster, String consoleLine) {
         String where = demo
-                ? "Data is temporary.\nThe same workload runs on demo.events_by_device (a good key) and demo.events_by_time (a bad key)."
+                ? "Data is temporary.\nThe same workload runs on demo.events_by_device (a good key) and demo.events_by_time (a bad key).\nOne tenant of demo.accounts is hot; the balancer spreads it within a minute."
                 : data == null
                         ? "Data is temporary and is deleted at shutdown; use --data DIR to keep it."
                         : "Data is in " + data.toAbsolutePath() + ".";

@@ -28,14 +28,15 @@ final class DemoWorkload implements AutoCloseable {
     private static final String BAD = "events_by_time";
     private static final int DEVICES = 5_000;
     private static final int PRELOADED = 900;
-    private static final int INSERTS_PER_ROUND = 30;
-    private static final int QUERIES_PER_ROUND = 6;
+    private static final int INSERTS_PER_ROUND = 10;
+    private static final int QUERIES_PER_ROUND = 2;
     private static final long ROUND_NANOS = 100_000_000;
     private static final long PRELOADED_MILLIS = 60_000;
     private static final int RETENTION_SECONDS = 3_600;
 
     private final LocalConnection connection;
     private final Clock clock;
+    private final DemoTenants tenants;
     private final SplittableRandom random = new SplittableRandom(1);
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final CompletableFuture<Void> running;
@@ -59,11 +60,14 @@ final class DemoWorkload implements AutoCloseable {
         insert(IntStream.range(0, PRELOADED)
                 .mapToObj(i -> event(first + i * PRELOADED_MILLIS / PRELOADED))
                 .toList());
+        tenants = new DemoTenants(connection);
         running = CompletableFuture.runAsync(this::run, Thread.ofVirtual().name("demo")::start);
     }
 
     private void create(String collection, Document key) {
         admin(new Document("shardCollection", DATABASE + "." + collection).append("key", key));
+        // These collections show the effect of the key alone.
+        admin(new Document("configureCollectionBalancing", DATABASE + "." + collection).append("balanceByLoad", false));
         var _ = connection.run(
                 DATABASE,
                 new Document("createIndexes", collection)
@@ -105,6 +109,7 @@ final class DemoWorkload implements AutoCloseable {
             long started = clock.nanos();
             try {
                 round();
+                tenants.round();
             } catch (CommandException error) {
                 LogEvent.log(
                         LOG.atWarn(),

@@ -279,6 +279,7 @@ public final class MemberProcess implements AutoCloseable {
         all.addAll(cluster.commands());
         all.add(fence.rejoinCommand(cluster::checkRejoin));
         all.add(member.views().keySampler().command(member.settings().clock()));
+        all.add(member.views().keySampler().loadCommand());
         return CommandTable.of(fence.around(NodeCommands.transactional(member, all)));
     }
 

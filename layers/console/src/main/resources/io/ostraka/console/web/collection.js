@@ -1,5 +1,5 @@
 import { heatMap, shardRates } from "./charts.js";
-import { broadcastsCard, movementsCard, problemCard, samplingNote } from "./findings.js";
+import { broadcastsCard, decisionsCard, movementsCard, problemCard, samplingNote } from "./findings.js";
 import { Panel, run } from "./panel.js";
 import {
   badge,
@@ -155,6 +155,7 @@ export function collectionPage(ns) {
     "Broadcast queries",
     "Report",
   ].map((title) => new Panel(title));
+  const decisions = new Panel();
   const period = element(
     "select",
     Object.entries(PERIODS).map(([seconds, text]) => new Option(text, seconds)),
@@ -172,6 +173,7 @@ export function collectionPage(ns) {
       chunks.node,
       row(period, push(action("Measure chunk sizes", () => showChunks({ sizes: true }, 8 * CHUNK_REFRESH_MILLIS)))),
       heat.node,
+      decisions.node,
       broadcasts.node,
       card(
         "Shard key report",
@@ -180,17 +182,22 @@ export function collectionPage(ns) {
         report.node,
       ),
     ],
-    refresh: () =>
-      Promise.all([
-        findings.show(run("clusterOverview"), ({ problems, movements }) => [
+    refresh() {
+      const overview = run("clusterOverview");
+      return Promise.all([
+        findings.show(overview, ({ problems, movements }) => [
           problems.filter((problem) => (problem.ns ?? ns) === ns).map(problemCard),
           movementsCard(movements.filter(({ subject }) => subject === ns)),
         ]),
+        decisions.show(overview, ({ balancerDecisions = [] }) =>
+          decisionsCard(balancerDecisions.filter((decision) => decision.ns === ns)),
+        ),
         Date.now() >= chunksDue && showChunks({}, CHUNK_REFRESH_MILLIS),
         showHeat(),
         broadcasts.show(run("broadcastQueries"), ({ shapes }) =>
           broadcastsCard(shapes.filter((shape) => shape.ns === ns)),
         ),
-      ]),
+      ]);
+    },
   };
 }

@@ -14,6 +14,7 @@ import {
   push,
   row,
   table,
+  time,
 } from "./view.js";
 
 export const isCritical = ({ code }) => code === "noPrimary" || code === "memberDown";
@@ -52,6 +53,19 @@ export function movementsCard(movements) {
         movement.command && command(movement.command),
       ]),
     )
+  );
+}
+
+export function decisionsCard(decisions) {
+  const rows = decisions.map((decision) => [
+    time(decision.time),
+    collectionLink(decision.ns),
+    badge(decision.reason, "muted"),
+    [element("p", decision.description), muted(decision.detail)],
+  ]);
+  return (
+    rows.length > 0 &&
+    card("Balancer decisions", "newest first", table(["Time", "Collection", "Reason", "Decision"], rows))
   );
 }
 

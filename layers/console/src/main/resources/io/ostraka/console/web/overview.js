@@ -1,5 +1,5 @@
 import { heatMap, peak } from "./charts.js";
-import { broadcastsCard, isCritical, movementsCard, problemCard, samplingNote } from "./findings.js";
+import { broadcastsCard, decisionsCard, isCritical, movementsCard, problemCard, samplingNote } from "./findings.js";
 import { Panel, run } from "./panel.js";
 import {
   badge,
@@ -143,7 +143,7 @@ function collectionsCard({ collections }) {
 function loadBusiest({ collections = [] }) {
   const names = collections
     .filter(load)
-    .slice(0, 2)
+    .slice(0, 3)
     .map(({ ns }) => ns);
   return Promise.all(names.sort().map((ns) => run("keyHeatMap", { ns })));
 }
@@ -179,7 +179,11 @@ export function overviewPage() {
           movementsCard(cluster.movements),
         ]),
         details.show(overview, (cluster) => {
-          const content = [topology(cluster, previous), collectionsCard(cluster)];
+          const content = [
+            topology(cluster, previous),
+            collectionsCard(cluster),
+            decisionsCard(cluster.balancerDecisions ?? []),
+          ];
           previous = new Map(allMembers(cluster).map((member) => [member.host, member]));
           return content;
         }),

@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class KeyHistory {
     static final long MAX_BYTES = 16 << 20;
-    private static final long DETAILED_MILLIS = 130_000;
+    static final long DETAILED_MILLIS = 130_000;
     private static final long RETAINED_MILLIS = 3_660_000;
     private static final int THINNED_KEYS = 8;
     private static final int WINDOW_OVERHEAD_BYTES = 96;
@@ -43,6 +43,15 @@ final class KeyHistory {
     private final Deque<Window> thinned = new ArrayDeque<>();
     private long detailedBytes;
     private long thinnedBytes;
+    private final long retainedMillis;
+
+    KeyHistory() {
+        this(RETAINED_MILLIS);
+    }
+
+    KeyHistory(long retainedMillis) {
+        this.retainedMillis = retainedMillis;
+    }
 
     static RawDocument pack(List<RawDocument> keys) {
         RawBuilder packed = new RawBuilder();
@@ -67,7 +76,7 @@ final class KeyHistory {
         }
         while (!thinned.isEmpty()
                 && (thinnedBytes > MAX_BYTES / 2
-                        || nowMillis - thinned.getFirst().endMillis() > RETAINED_MILLIS)) {
+                        || nowMillis - thinned.getFirst().endMillis() > retainedMillis)) {
             thinnedBytes -= thinned.remove().bytes();
         }
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.NullMarked;
 
 /** A uniform sample of a stream of keys. It halves its sampling probability whenever it is full. Thread-safe. */
-@Allowed("samples affect only diagnostics, and a shared generator would be contended")
+@Allowed("a shared generator would be contended, and the simulation does not balance by load")
 @NullMarked
 final class KeyReservoir {
     static final int MAX_KEYS = 256;

@@ -4,6 +4,7 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.request.cluster.KeySamplesRequest;
+import io.ostraka.command.request.cluster.LoadSamplesRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.time.Clock;
@@ -15,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,16 +26,19 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class KeySampler {
     private static final Logger LOG = LoggerFactory.getLogger(KeySampler.class);
-    private static final int MAX_COLLECTIONS = 512;
+    static final int MAX_COLLECTIONS = 512;
 
     /** Every second tick ends a window, even if it comes early. */
     private static final long MIN_WINDOW_MILLIS = 1_500;
+
+    private static final BsonString INSERT = new BsonString("i");
 
     private record Reservoirs(KeyReservoir reads, KeyReservoir writes) {}
 
     private final KeyHistory history = new KeyHistory();
     private volatile Map<UUID, Reservoirs> open = new ConcurrentHashMap<>();
     private volatile boolean enabled;
+    private final OperationSampler operations = new OperationSampler();
     private long windowStartMillis;
 
     public synchronized void setEnabled(boolean on, Clock clock) {
@@ -56,9 +61,18 @@ public final class KeySampler {
         private long weight;
         private long remaining;
         private long picked;
+        private boolean counted;
 
         private Reader(ReadableCollection collection) {
             this.collection = collection;
+        }
+
+        /** Counts the query as one operation, at the first document that it finds through an index. */
+        public void found(RawDocument document) {
+            if (!counted && enabled) {
+                counted = true;
+                operations.count(collection, () -> document);
+            }
         }
 
         /** Returns its argument. */
@@ -79,6 +93,12 @@ public final class KeySampler {
     /** Records an oplog entry if it is a client's write to the collection with this ident. */
     public void written(Catalog catalog, int ident, RawDocument header, RawDocument documentKey) {
         ReadableCollection collection = enabled ? catalog.byIdent(ident).orElse(null) : null;
+        if (collection != null) {
+            // Updates and deletes were counted by their queries.
+            operations.count(
+                    collection,
+                    () -> INSERT.equals(header.get("op")) && header.find("moved") == null ? nest(documentKey) : null);
+        }
         Reservoirs reservoirs = collection == null ? null : reservoirs(collection);
         if (collection == null || reservoirs == null) {
             return;
@@ -106,7 +126,7 @@ public final class KeySampler {
         return RawDocument.of(nested);
     }
 
-    private static void add(
+    static void add(
             KeyReservoir reservoir, long weight, ReadableCollection collection, Supplier<RawDocument> document) {
         try {
             reservoir.add(
@@ -144,6 +164,7 @@ public final class KeySampler {
             keep(collection, false, reservoirs.reads().finish(), now);
             keep(collection, true, reservoirs.writes().finish(), now);
         });
+        operations.finishWindow(windowStartMillis, now);
         windowStartMillis = now;
         history.expire(now);
     }
@@ -153,6 +174,13 @@ public final class KeySampler {
             history.add(new KeyHistory.Window(
                     collection, write, windowStartMillis, now, sample.count(), KeyHistory.pack(sample.keys())));
         }
+    }
+
+    /** Returns the command with which the balancer collects samples. */
+    public Command<?> loadCommand() {
+        return CommandSpec.internal(
+                        LoadSamplesRequest.NAME, CommandRequirements.Kind.STATELESS, LoadSamplesRequest::parse)
+                .handleRaw((request, _) -> new LoadSamplesRequest.Reply(enabled, operations.samples(request)).toRaw());
     }
 
     /** Returns the command with which routers collect samples. It reports ages, so clock skew does not matter. */

@@ -174,6 +174,9 @@ public final class CollectionSource implements TailedSource {
         Optional<RawDocument> document = view.document(collection, id);
         if (document.isPresent()) {
             sampler.examined(document.get());
+            if (counted) {
+                sampler.found(document.get());
+            }
         }
         return document;
     }

@@ -6,6 +6,7 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.node.heat.KeySampler;
 import io.ostraka.storage.KeyLookup;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,7 +32,9 @@ public final class Lookup {
     /** The same as {@link #byId} where it is a query's plan: it counts as a use of the index. */
     static Optional<Found> planned(View view, ReadableCollection collection, KeyString id) {
         view.used(collection.idIndex());
-        return byId(view, collection, id);
+        Optional<Found> found = byId(view, collection, id);
+        found.ifPresent(one -> view.sampler(collection).found(one.document()));
+        return found;
     }
 
     /** The same as {@link #all} where it is a query's plan. */
@@ -39,7 +42,8 @@ public final class Lookup {
         view.used(collection.idIndex());
         List<Found> all = all(view, collection, id);
         for (Found found : all) {
-            view.sampler(collection).examined(found.document());
+            KeySampler.Reader sampler = view.sampler(collection);
+            sampler.found(sampler.examined(found.document()));
         }
         return all;
     }

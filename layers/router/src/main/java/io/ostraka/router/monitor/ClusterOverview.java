@@ -98,9 +98,14 @@ final class ClusterOverview {
     }
 
     private void addBalancer() {
-        boolean enabled = !text(probe.runOnConfig("admin", new Document("balancerStatus", 1)), "mode")
-                .equals("off");
-        reply.append("balancerEnabled", enabled);
+        BsonDocument status = probe.runOnConfig("admin", new Document("balancerStatus", 1));
+        boolean enabled = !text(status, "mode").equals("off");
+        reply.append("balancerEnabled", enabled)
+                .append(
+                        "balancerDecisions",
+                        Replies.list(status, "recentDecisions").stream()
+                                .map(DataMovements::decision)
+                                .toList());
         if (!enabled) {
             problems.add(problem(
                     "balancerOff",
@@ -140,7 +145,7 @@ final class ClusterOverview {
             BsonDocument key = section(collection.metadata(), "key");
             KeySamples load = collection.load();
             if (complete && collections.size() < MAX_DIAGNOSED && HotSpots.needsDiagnosis(load, key, ids)) {
-                HotSpots.diagnose(probe, probe.table(namespace), ids, LOAD_MILLIS, hot -> quietest(hot, total))
+                HotSpots.diagnose(probe, probe.table(namespace), ids, LOAD_MILLIS)
                         .ifPresent(found -> problems.add(found.append("ns", namespace.toString())));
             }
             long jumboChunks = Replies.number(jumbo, namespace.toString());
@@ -164,20 +169,5 @@ final class ClusterOverview {
                                     .toList()));
         }
         reply.append("collections", collections);
-    }
-
-    /** Prefers a shard that is not draining and has the same zones, from which the balancer would not move data back. */
-    private ShardId quietest(ShardId hot, KeySamples load) {
-        Object zones = Objects.requireNonNull(shards.get(hot)).get("zones");
-        return shards.entrySet().stream()
-                .filter(shard -> !shard.getKey().equals(hot))
-                .min(Comparator.comparing((Map.Entry<ShardId, Document> shard) ->
-                                shard.getValue().getBoolean("draining", false))
-                        .thenComparing(
-                                shard -> !Objects.equals(zones, shard.getValue().get("zones")))
-                        .thenComparingDouble(
-                                shard -> load.ofShard(shard.getKey()).count()))
-                .orElseThrow()
-                .getKey();
     }
 }

@@ -106,6 +106,19 @@ final class DataMovements {
                 : movement;
     }
 
+    static Document decision(BsonDocument decision) {
+        return new Document("time", decision.getDateTime("time").getValue())
+                .append("ns", text(decision, "ns"))
+                .append("reason", text(decision, "reason"))
+                .append(
+                        "description",
+                        decision.containsKey("to")
+                                ? text(decision, "from") + " → " + text(decision, "to") + ", from "
+                                        + label(section(decision, "min")) + " to " + label(section(decision, "max"))
+                                : "No move relieves " + text(decision, "shard"))
+                .append("detail", text(decision, "detail"));
+    }
+
     static long drainSecondsLeft(long elapsedMillis, long chunksMoved, long chunksLeft) {
         return Math.max(1, Math.ceilDiv(elapsedMillis * chunksLeft, chunksMoved * 1_000));
     }

@@ -13,7 +13,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -52,13 +51,8 @@ final class HotSpots {
         });
     }
 
-    /** Returns the problem, if any. {@code quietest} is the shard to which load could move. */
-    static Optional<Document> diagnose(
-            ClusterProbe probe,
-            RoutingTable table,
-            List<ShardId> shards,
-            long millis,
-            Function<ShardId, ShardId> quietest) {
+    /** Returns the problem, if any.  */
+    static Optional<Document> diagnose(ClusterProbe probe, RoutingTable table, List<ShardId> shards, long millis) {
         KeySamples samples =
                 KeySamples.collect(probe, shards, Optional.of(table.head().uuid()), millis, KEY_BUDGET);
         for (boolean write : List.of(true, false)) {
@@ -96,14 +90,14 @@ final class HotSpots {
                             .filter(access ->
                                     hot.equals(Optional.of(access.window().shard())))
                             .count()) {
-                return Optional.of(explain(table, title, onHot, quietest.apply(hot.orElseThrow())));
+                return Optional.of(explain(probe, table, title, onHot));
             }
         }
         return Optional.empty();
     }
 
     private static Document explain(
-            RoutingTable table, String title, List<KeySamples.Access> accesses, ShardId recipient) {
+            ClusterProbe probe, RoutingTable table, String title, List<KeySamples.Access> accesses) {
         Map.Entry<BsonDocument, Double> top =
                 KeySamples.heaviest(accesses, KeySamples.Access::value, 1).getFirst();
         if (top.getValue() > 0.5) {
@@ -117,14 +111,28 @@ final class HotSpots {
                             100 * top.getValue()),
                     refineCommand(table.namespace(), table.key().pattern()));
         }
-        BsonDocument median = quantile(accesses, 0.5).value();
-        return problem(
-                "hotRange",
-                title,
-                "The busiest key ranges are on one shard, and the balancer evens out data size, not load. Move the range that starts at their median.",
-                adminCommand(new Document("moveRange", table.namespace().toString())
-                        .append("min", median)
-                        .append("toShard", recipient.name())));
+        String namespace = table.namespace().toString();
+        return balancesByLoad(probe, namespace)
+                ? problem(
+                        "hotRange",
+                        title,
+                        "The busiest key ranges are on one shard. The balancer spreads them if the load lasts and the shard is busier than the others in total. A dry run shows its plan.",
+                        adminCommand(new Document("balancerCollectionStatus", namespace).append("dryRun", true)))
+                : problem(
+                        "hotRange",
+                        title,
+                        "The busiest key ranges are on one shard, and this collection is balanced only by size. Let the balancer spread them.",
+                        adminCommand(
+                                new Document("configureCollectionBalancing", namespace).append("balanceByLoad", true)));
+    }
+
+    private static boolean balancesByLoad(ClusterProbe probe, String namespace) {
+        return probe.find("collections", new Document("_id", namespace)).stream()
+                .filter(stored -> stored.isBoolean("balanceByLoad"))
+                .map(stored -> Replies.flag(stored, "balanceByLoad"))
+                .findFirst()
+                .orElseGet(() ->
+                        probe.count("settings", new Document("_id", "balanceByLoad").append("enabled", true)) > 0);
     }
 
     /** Returns the commands that extend a key by {@code _id}, or the report command if the key already has it. */

@@ -9,13 +9,17 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Decides moves: first what leaves draining shards, then what lies outside its zone, then what evens out bytes. The
+ * Decides moves in the order of {@link Reason}. A move for size never overloads its recipient, so size and load do not
+ * undo each other. The
  * chunks of each zone, and those of none, are even when the most and the least loaded of the shards they may live on
  * differ by no more than one chunk size.
  */
@@ -24,7 +28,9 @@ public final class BalancerPolicy {
     public enum Reason {
         DRAINING("draining"),
         ZONE("zoneViolation"),
-        IMBALANCE("chunksImbalance");
+        LOAD("loadImbalance"),
+        IMBALANCE("chunksImbalance"),
+        COOLED("cooledRange");
 
         private final String word;
 
@@ -38,26 +44,37 @@ public final class BalancerPolicy {
         }
     }
 
-    /** One move that should be made. */
-    public record Move(ClusterState.Collection collection, Chunk chunk, ShardId to, Reason reason) {
+    /** One move that should be made. {@code bytes} is an estimate, and {@code detail} gives the figures behind it. */
+    public record Move(
+            ClusterState.Collection collection, ChunkPart part, ShardId to, Reason reason, long bytes, String detail) {
         public ShardId from() {
-            return chunk.owner();
+            return part.owner();
+        }
+
+        /** Returns the chunk that contains the part. */
+        public Chunk chunk() {
+            return collection.table().chunkOf(part.range().min());
         }
     }
 
+    /** Moves that can run at once, and the overloads that no move relieves. */
+    public record Plan(List<Move> moves, List<HotSpot> hotSpots) {}
+
     /** One collection being looked at: its chunks by zone and shard. One thread. */
     private static final class Look {
+        private final Round round;
         private final ClusterState state;
         private final ClusterState.Collection collection;
         private final Map<Optional<String>, Map<ShardId, List<Chunk>>> chunks = new HashMap<>();
         private final Set<ShardId> donors;
         private final Set<ShardId> recipients;
 
-        Look(ClusterState state, ClusterState.Collection collection, Set<ShardId> donors, Set<ShardId> recipients) {
-            this.state = state;
+        Look(Round round, ClusterState.Collection collection) {
+            this.round = round;
+            this.state = round.state;
             this.collection = collection;
-            this.donors = donors;
-            this.recipients = recipients;
+            this.donors = round.donors;
+            this.recipients = round.recipients;
             for (Chunk chunk : collection.table().chunks()) {
                 chunks.computeIfAbsent(collection.zoneOf(chunk.range()), _ -> new HashMap<>())
                         .computeIfAbsent(chunk.owner(), _ -> new ArrayList<>())
@@ -79,13 +96,47 @@ public final class BalancerPolicy {
             return all == 0 ? 0 : bytes(shard) / all * of(zone, shard).size();
         }
 
+        private Stream<ClusterState.Shard> available(Optional<String> zone) {
+            return state.shards().stream().filter(shard -> shard.accepts(zone) && !recipients.contains(shard.id()));
+        }
+
+        private Comparator<ShardId> emptiestFirst(Optional<String> zone) {
+            return Comparator.comparingLong((ShardId id) -> bytes(zone, id))
+                    .thenComparingLong(this::bytes)
+                    .thenComparingLong(round::totalBytes)
+                    .thenComparing(Comparator.naturalOrder());
+        }
+
         private Optional<ShardId> least(Optional<String> zone) {
-            return state.shards().stream()
-                    .filter(shard -> shard.accepts(zone) && !recipients.contains(shard.id()))
-                    .map(ClusterState.Shard::id)
-                    .min(Comparator.comparingLong((ShardId id) -> bytes(zone, id))
-                            .thenComparingLong(this::bytes)
-                            .thenComparing(Comparator.naturalOrder()));
+            return available(zone)
+                    .min(Comparator.comparing((ClusterState.Shard shard) -> !shard.hasRoomFor(collection))
+                            .thenComparing(ClusterState.Shard::id, emptiestFirst(zone)))
+                    .map(ClusterState.Shard::id);
+        }
+
+        private Move move(Chunk chunk, ShardId to, Reason reason) {
+            ShardId from = chunk.owner();
+            String cause = switch (reason) {
+                case DRAINING -> from + " is draining";
+                case ZONE ->
+                    from + " is not in the zone '"
+                            + collection.zoneOf(chunk.range()).orElseThrow() + "'";
+                default -> "Data sizes differ by more than the chunk size";
+            };
+            return new Move(
+                    collection,
+                    ChunkPart.whole(chunk),
+                    to,
+                    reason,
+                    bytes(from) / collection.table().chunksOf(from),
+                    String.format(
+                            Locale.ROOT,
+                            "%s. %s holds %,d bytes of the collection and %s %,d.",
+                            cause,
+                            from,
+                            bytes(from),
+                            to,
+                            bytes(to)));
         }
 
         Optional<Move> next(Reason reason) {
@@ -94,6 +145,7 @@ public final class BalancerPolicy {
                     case DRAINING -> leave(zone, reason, ClusterState.Shard::draining);
                     case ZONE -> leave(zone, reason, shard -> !shard.draining() && !shard.accepts(zone));
                     case IMBALANCE -> even(zone);
+                    case LOAD, COOLED -> Optional.empty();
                 };
                 if (move.isPresent()) {
                     return move;
@@ -118,35 +170,48 @@ public final class BalancerPolicy {
                     .filter(shard -> wrong.test(shard) && !donors.contains(shard.id()))
                     .flatMap(shard -> of(zone, shard.id()).stream())
                     .findFirst()
-                    .map(chunk -> new Move(collection, chunk, to.get(), reason));
+                    .map(chunk -> move(chunk, to.get(), reason));
         }
 
         private Optional<Move> even(Optional<String> zone) {
-            Optional<ShardId> to = least(zone);
-            Optional<ShardId> from = state.shards().stream()
+            List<ShardId> emptiest = available(zone)
+                    .filter(shard -> shard.hasRoomFor(collection))
+                    .map(ClusterState.Shard::id)
+                    .sorted(emptiestFirst(zone))
+                    .toList();
+            List<ShardId> fullest = state.shards().stream()
                     .filter(shard -> shard.accepts(zone) && !donors.contains(shard.id()))
                     .map(ClusterState.Shard::id)
                     .filter(id -> of(zone, id).size() > 1)
-                    .max(Comparator.comparingLong((ShardId id) -> bytes(zone, id))
-                            .thenComparing(Comparator.reverseOrder()));
-            if (to.isEmpty() || from.isEmpty() || from.equals(to)) {
-                return Optional.empty();
+                    .sorted(Comparator.comparingLong((ShardId id) -> -bytes(zone, id))
+                            .thenComparing(Comparator.naturalOrder()))
+                    .toList();
+            for (ShardId from : fullest) {
+                // A chunk's size is not known. A move shifts the donor's mean on average.
+                long minGap = Math.max(
+                        collection.chunkBytes(),
+                        bytes(zone, from) / of(zone, from).size());
+                Optional<Move> move = emptiest.stream()
+                        .takeWhile(to -> bytes(zone, from) - bytes(zone, to) > minGap)
+                        .flatMap(to -> pick(zone, from, to).map(chunk -> move(chunk, to, Reason.IMBALANCE)).stream())
+                        .findFirst();
+                if (move.isPresent()) {
+                    return move;
+                }
             }
-            long gap = bytes(zone, from.get()) - bytes(zone, to.get());
-            // What one chunk holds is not known exactly; the donor's mean is, and is what a move shifts on average.
-            long mean = bytes(zone, from.get()) / of(zone, from.get()).size();
-            if (gap <= collection.chunkBytes() || mean >= gap) {
-                return Optional.empty();
-            }
-            return pick(zone, from.get(), to.get())
-                    .map(chunk -> new Move(collection, chunk, to.get(), Reason.IMBALANCE));
+            return Optional.empty();
         }
 
         /** A chunk of the donor, beside one of the recipient's where there is one: neighbours can be merged. */
         private Optional<Chunk> pick(Optional<String> zone, ShardId from, ShardId to) {
-            List<Chunk> candidates = of(zone, from).stream()
-                    .filter(chunk -> !collection.jumbo().contains(chunk.range()))
+            List<Chunk> movable = of(zone, from).stream()
+                    .filter(chunk -> !collection.jumbo().contains(chunk.range())
+                            && round.ledger.canAbsorb(to, collection, chunk.range()))
                     .toList();
+            List<Chunk> cold = movable.stream()
+                    .filter(chunk -> !round.ledger.isWarm(collection.uuid(), chunk.range()))
+                    .toList();
+            List<Chunk> candidates = cold.isEmpty() ? movable : cold;
             Set<ByteBuffer> edges = new HashSet<>();
             for (Chunk chunk : of(zone, to)) {
                 edges.add(ByteBuffer.wrap(chunk.range().min()));
@@ -163,40 +228,82 @@ public final class BalancerPolicy {
 
     private BalancerPolicy() {}
 
-    /** The moves that can be made at once: each shard gives at most one chunk and takes at most one. */
+    /** Plans a round of an idle cluster. */
     public static List<Move> plan(ClusterState state) {
-        List<Move> moves = new ArrayList<>();
-        Set<ShardId> donors = new HashSet<>();
-        Set<ShardId> recipients = new HashSet<>();
-        List<Look> looks = state.collections().stream()
-                .filter(ClusterState.Collection::mayLeave)
-                .map(collection -> new Look(state, collection, donors, recipients))
-                .toList();
-        for (Reason reason : Reason.values()) {
-            for (Look look : looks) {
-                if (reason != Reason.DRAINING && !look.collection.mayMove()) {
-                    continue;
-                }
-                Optional<Move> move;
-                while ((move = look.next(reason)).isPresent()) {
-                    moves.add(move.get());
-                    donors.add(move.get().from());
-                    recipients.add(move.get().to());
-                }
-            }
-        }
-        return moves;
+        return plan(state, ClusterLoad.NONE).moves();
     }
 
-    /** Why a collection is not at rest, if it is not: what should be done, whether or not balancing is on. */
-    public static Optional<Reason> violation(ClusterState state, ClusterState.Collection collection) {
-        Look look = new Look(state, collection, Set.of(), Set.of());
-        for (Reason reason : Reason.values()) {
-            if (look.next(reason).isPresent()) {
-                return Optional.of(reason);
+    /** Plans a round, in which each shard donates at most one range and receives at most one. */
+    public static Plan plan(ClusterState state, ClusterLoad load) {
+        Round round = new Round(state, load);
+        List<Look> looks = state.collections().stream()
+                .filter(ClusterState.Collection::mayLeave)
+                .map(collection -> new Look(round, collection))
+                .toList();
+        addMoves(round, looks, Reason.DRAINING);
+        addMoves(round, looks, Reason.ZONE);
+        new LoadRule(round).plan();
+        addMoves(round, looks, Reason.IMBALANCE);
+        CooledRule.plan(round);
+        return new Plan(List.copyOf(round.moves), List.copyOf(round.hotSpots));
+    }
+
+    private static void addMoves(Round round, List<Look> looks, Reason reason) {
+        for (Look look : looks) {
+            if (reason == Reason.DRAINING || look.collection.mayMove()) {
+                Optional<Move> move;
+                while ((move = look.next(reason)).isPresent()) {
+                    round.add(move.get());
+                }
             }
         }
-        return Optional.empty();
+    }
+
+    /** Returns the moves of the next rounds, assuming that each succeeds and the load stays the same. */
+    public static List<Move> preview(ClusterState state, ClusterLoad load, int rounds) {
+        List<Move> all = new ArrayList<>();
+        ClusterState expected = state;
+        Set<ShardId> relieving = load.relieving();
+        for (int i = 0; i < rounds; i++) {
+            List<Move> moves = plan(expected, load.withRelieving(relieving)).moves();
+            if (!all.addAll(moves)) {
+                break;
+            }
+            for (Move move : moves) {
+                expected = expected.after(move);
+            }
+            relieving = relieved(moves);
+        }
+        return all;
+    }
+
+    static Set<ShardId> relieved(List<Move> moves) {
+        return moves.stream()
+                .filter(move -> move.reason() == Reason.LOAD)
+                .map(Move::from)
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Returns a collection's most urgent move, if any, and its hot spots. Only load requires balancing to be enabled. */
+    public static Plan status(ClusterState state, ClusterLoad load, ClusterState.Collection collection) {
+        Round round = new Round(state, load);
+        Look look = new Look(round, collection);
+        List<Move> moves = new ArrayList<>();
+        for (Reason reason : Reason.values()) {
+            look.next(reason).ifPresent(moves::add);
+        }
+        new LoadRule(round).plan();
+        moves.addAll(round.moves);
+        return new Plan(
+                moves.stream()
+                        .filter(move -> move.collection().uuid().equals(collection.uuid()))
+                        .min(Comparator.comparing(Move::reason))
+                        .stream()
+                        .toList(),
+                round.hotSpots.stream()
+                        .filter(spot ->
+                                spot.namespace().equals(collection.table().namespace()))
+                        .toList());
     }
 
     /** Chooses the shard for the top chunk of a rising key: the least loaded one that the chunk's zone allows. */
@@ -209,7 +316,7 @@ public final class BalancerPolicy {
             return Optional.empty();
         }
         return state.shards().stream()
-                .filter(shard -> shard.accepts(zone))
+                .filter(shard -> shard.accepts(zone) && shard.hasRoomFor(collection))
                 .map(ClusterState.Shard::id)
                 .min(Comparator.comparingLong(id -> collection.bytes().getOrDefault(id, 0L)));
     }

@@ -1,13 +1,17 @@
 package io.ostraka.sharding.balancer;
 
+import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 
 /**
  * What the balancer looks at.
@@ -21,10 +25,20 @@ public record ClusterState(List<Shard> shards, List<Collection> collections) {
      *
      * @param draining whether it is being removed: everything leaves, nothing comes
      * @param zones the zones it belongs to
+     * @param freeBytes its primary's free disk space above the reserve
      */
-    public record Shard(ShardId id, boolean draining, Set<String> zones) {
+    public record Shard(ShardId id, boolean draining, Set<String> zones, long freeBytes) {
         public Shard {
             zones = Set.copyOf(zones);
+        }
+
+        public Shard(ShardId id, boolean draining, Set<String> zones) {
+            this(id, draining, zones, Long.MAX_VALUE);
+        }
+
+        /** A received chunk is written to both the log and the store. */
+        boolean hasRoomFor(Collection collection) {
+            return freeBytes >= 2 * collection.chunkBytes();
         }
 
         /** Whether chunks of a zone may live here; chunks of no zone may live everywhere. */
@@ -55,6 +69,26 @@ public record ClusterState(List<Shard> shards, List<Collection> collections) {
             zones = List.copyOf(zones);
         }
 
+        public UUID uuid() {
+            return table.head().uuid();
+        }
+
+        /** Returns empty for a bound from before a refinement of the shard key that lies below all chunks. */
+        Optional<Chunk> chunkAt(byte[] key) {
+            return Arrays.compareUnsigned(key, table.key().lowest()) < 0
+                    ? Optional.empty()
+                    : Optional.of(table.chunkOf(key));
+        }
+
+        Collection after(BalancerPolicy.Move move) {
+            Map<ShardId, Long> sizes = new HashMap<>(bytes);
+            sizes.merge(move.from(), -move.bytes(), Long::sum);
+            sizes.merge(move.to(), move.bytes(), Long::sum);
+            Chunk moved =
+                    new Chunk(move.part().range(), move.to(), table.highest().asLong() + 1);
+            return new Collection(table.with(List.of(moved)), sizes, chunkBytes, mayMove, mayLeave, jumbo, zones);
+        }
+
         /** The zone of a chunk: the one that holds all of it. A chunk across an edge is in none until it is split there. */
         Optional<String> zoneOf(KeyRange chunk) {
             return zones.stream()
@@ -75,5 +109,17 @@ public record ClusterState(List<Shard> shards, List<Collection> collections) {
     public ClusterState {
         shards = List.copyOf(shards);
         collections = List.copyOf(collections);
+    }
+
+    Optional<Collection> collection(UUID uuid) {
+        return collections.stream().filter(each -> each.uuid().equals(uuid)).findFirst();
+    }
+
+    ClusterState after(BalancerPolicy.Move move) {
+        return new ClusterState(
+                shards,
+                collections.stream()
+                        .map(each -> each.uuid().equals(move.collection().uuid()) ? each.after(move) : each)
+                        .toList());
     }
 }

@@ -25,6 +25,8 @@ import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.sharding.config.balancer.BalancerCommands;
 import io.ostraka.sharding.config.balancer.CollectionBalancingCommands;
 import io.ostraka.sharding.config.balancer.Defragmenter;
+import io.ostraka.sharding.config.balancer.LoadCollector;
+import io.ostraka.sharding.config.balancer.LoadInputs;
 import io.ostraka.sharding.config.chunks.ChunkCommands;
 import io.ostraka.sharding.config.chunks.ChunkCommitCommands;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
@@ -105,6 +107,7 @@ public final class ConfigServer implements AutoCloseable {
     private final ConfigServices services;
     private final Zones zones;
     private final ChunkMigrations moves;
+    private final LoadInputs loads;
     private final Balancer balancer;
     private final AutoMerger merger;
     private final TransitionCounters transitions = new TransitionCounters();
@@ -155,12 +158,13 @@ public final class ConfigServer implements AutoCloseable {
                 parts.ids());
         zones = new Zones(parts.store(), services.splits());
         moves = new ChunkMigrations(services, zones);
+        loads = new LoadInputs(services, new LoadCollector(services, parts.client(), this::execute));
         merger = new AutoMerger(services, zones, parts.balancer());
         indexLooks = new IndexConsistencyChecker(services, parts.balancer().indexLooks(), untilClosed);
         leases = new TemporaryCollectionLeases(services, untilClosed);
         Defragmenter defragmenter = new Defragmenter(
                 services, zones, merger, () -> untilClosed.task("defragmentation", Deadline.never(parts.clock())));
-        balancer = new Balancer(services, moves, defragmenter, parts.balancer());
+        balancer = new Balancer(services, moves, defragmenter, loads, parts.balancer());
         driver.carryOutBy(new PrimaryMoves(
                 services, moves, () -> untilClosed.task("movePrimary", Deadline.never(parts.clock()))));
     }
@@ -203,9 +207,11 @@ public final class ConfigServer implements AutoCloseable {
                 .orElseGet(() -> {
                     ObjectId made = parts.ids().objectId();
                     parts.store()
-                            .commit(List.of(new CatalogStore.Change.Put(
-                                    "version",
-                                    new BsonDocument("_id", one).append("clusterId", new BsonObjectId(made)))));
+                            .commit(List.of(
+                                    new CatalogStore.Change.Put(
+                                            "version",
+                                            new BsonDocument("_id", one).append("clusterId", new BsonObjectId(made))),
+                                    ShardingSettings.enableBalanceByLoad()));
                     return made;
                 });
     }
@@ -312,7 +318,7 @@ public final class ConfigServer implements AutoCloseable {
         all.addAll(new ChunkCommands(services, moves).all());
         all.addAll(new CollectionDdlCommands(services, untilClosed).all());
         all.add(leases.command());
-        all.addAll(new BalancerCommands(services, balancer, moves).all());
+        all.addAll(new BalancerCommands(services, balancer, moves, loads).all());
         ZoneCommands ranges = new ZoneCommands(services, zones, balancer::wake);
         all.addAll(ranges.all());
         all.addAll(new HandWrittenRows(services, ranges).all());

@@ -22,7 +22,6 @@ import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.ReshardPlan;
-import io.ostraka.sharding.protocol.ChunkRequests.DataSizesRequest;
 import io.ostraka.sharding.protocol.DdlRequests.CreateCollectionRequest;
 import io.ostraka.sharding.protocol.DdlRequests.DropCollectionRequest;
 import io.ostraka.sharding.protocol.DdlRequests.DropDatabaseRequest;
@@ -163,8 +162,6 @@ public final class PlacementCommands {
                 CommandSpec.internal(
                                 DropDatabaseRequest.NAME, CommandRequirements.Kind.WRITE, DropDatabaseRequest::parse)
                         .handle(this::dropDatabase),
-                CommandSpec.internal(DataSizesRequest.NAME, CommandRequirements.Kind.READ, DataSizesRequest::parse)
-                        .handle(this::sizes),
                 CommandSpec.internal(
                                 LeaveDatabaseRequest.NAME, CommandRequirements.Kind.WRITE, LeaveDatabaseRequest::parse)
                         .handle(this::leave),
@@ -480,22 +477,5 @@ public final class PlacementCommands {
             }
         }
         return new BsonDocument();
-    }
-
-    private BsonDocument sizes(DataSizesRequest request, Operation operation) {
-        BsonDocument bytes = new BsonDocument();
-        BsonArray withoutKeyIndex = new BsonArray();
-        try (View view = views.open()) {
-            for (CollectionEntry entry : view.catalog().all()) {
-                if (entry.ownership().isPresent()) {
-                    String name = entry.namespace().toString();
-                    bytes.put(name, new BsonInt64(view.totals(entry).ownedBytes()));
-                    if (KeyIndex.of(entry, entry.ownership().get().key()).isEmpty()) {
-                        withoutKeyIndex.add(new BsonString(name));
-                    }
-                }
-            }
-        }
-        return new BsonDocument("bytes", bytes).append("withoutKeyIndex", withoutKeyIndex);
     }
 }

@@ -36,6 +36,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonMaxKey;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,6 +83,11 @@ public final class Splitter implements AutoCloseable {
         private long writes;
         private long atTheEnd;
         private byte[] greatest;
+        private final int heapBytes;
+
+        Written(int heapBytes) {
+            this.heapBytes = heapBytes;
+        }
 
         synchronized void note(byte[] key) {
             writes++;
@@ -102,8 +108,15 @@ public final class Splitter implements AutoCloseable {
     private final Supplier<Optional<ShardIdentity>> identity;
     private final Clock clock;
     private final Limits limits;
-    /** Chunks whose writes are counted. */
-    private static final int CHUNKS = 100_000;
+    /** Limits the keys and counters in {@link #written}. */
+    private static final long MAX_WRITTEN_BYTES = 16 << 20;
+
+    private static final int COUNTER_BYTES = 192;
+
+    /** A rising key is recognized by this many leading bytes. */
+    private static final int RISING_PREFIX_BYTES = 1_024;
+
+    private final AtomicLong writtenBytes = new AtomicLong();
 
     private final Map<ChunkId, Written> written = new ConcurrentHashMap<>();
     /** Chunks looked at, with the version they had. Only the splitter's thread. */
@@ -146,17 +159,35 @@ public final class Splitter implements AutoCloseable {
         if (known.isEmpty() || known.get().table().isEmpty() || !known.get().autosplit()) {
             return;
         }
-        ChunkId id = ChunkId.of(namespace, known.get().table().get().chunkOf(key));
-        if (written.size() > CHUNKS) {
-            written.clear(); // chunks that are gone, mostly; others are looked at a little later
+        RoutingTable table = known.get().table().get();
+        Chunk chunk = table.chunkOf(key);
+        ChunkId id = ChunkId.of(namespace, chunk);
+        boolean top = Arrays.equals(chunk.range().max(), table.key().highest());
+        if (writtenBytes.get() > MAX_WRITTEN_BYTES) {
+            written.keySet()
+                    .forEach(this::takeWritten); // chunks that are gone, mostly; others are checked a little later
         }
-        Written counter = written.computeIfAbsent(id, _ -> new Written());
-        counter.note(key);
+        Written counter = written.computeIfAbsent(id, _ -> {
+            Written created = new Written(COUNTER_BYTES + chunk.range().min().length + (top ? RISING_PREFIX_BYTES : 0));
+            writtenBytes.addAndGet(created.heapBytes);
+            return created;
+        });
+        if (top) {
+            counter.note(key.length > RISING_PREFIX_BYTES ? Arrays.copyOf(key, RISING_PREFIX_BYTES) : key);
+        }
         long part = known.get().chunkBytes() / limits.part;
         long before = counter.bytes.getAndAdd(bytes);
         if (part > 0 && before / part != (before + bytes) / part) {
             enqueue(id);
         }
+    }
+
+    private @Nullable Written takeWritten(ChunkId id) {
+        Written taken = written.remove(id);
+        if (taken != null) {
+            writtenBytes.addAndGet(-taken.heapBytes);
+        }
+        return taken;
     }
 
     private void enqueue(ChunkId id) {
@@ -259,7 +290,24 @@ public final class Splitter implements AutoCloseable {
                 }
             });
         }
+        if (!stillSettled.equals(settled) || !isEmpty()) {
+            looked.keySet().removeIf(id -> !isOwned(id, shard.get()));
+            written.keySet().stream().filter(id -> !isOwned(id, shard.get())).forEach(this::takeWritten);
+        }
         settled = stillSettled;
+    }
+
+    /** False once a chunk has been merged, migrated or dropped. */
+    private boolean isOwned(ChunkId id, ShardId shard) {
+        return views.catalog()
+                .find(id.namespace)
+                .flatMap(_ -> refresher.known(id.namespace))
+                .flatMap(KnownPlacement::table)
+                .filter(table -> new KeyRange(table.key().lowest(), table.key().highest()).contains(id.min.array()))
+                .map(table -> table.chunkOf(id.min.array()))
+                .filter(chunk -> chunk.owner().equals(shard)
+                        && ChunkId.of(id.namespace, chunk).equals(id))
+                .isPresent();
     }
 
     /** Returns whether the shard has any unchecked chunk in the table. */
@@ -294,7 +342,7 @@ public final class Splitter implements AutoCloseable {
             return;
         }
         Chunk chunk = table.get().chunkOf(id.min.array());
-        Written writes = written.remove(id);
+        Written writes = takeWritten(id);
         if (!chunk.owner().equals(shard.get())
                 || !ChunkId.of(id.namespace, chunk).equals(id)) {
             return;

@@ -58,6 +58,11 @@ public final class DiskReserve {
                 : configured;
     }
 
+    /** Returns the free disk space above the reserve. */
+    public long spareBytes() {
+        return Math.max(0, sample().freeBytes() - bytes());
+    }
+
     /** Whether this member's free space is below its reserve. */
     public boolean isReached() {
         boolean now = sample().freeBytes() < bytes();

@@ -40,6 +40,7 @@ class DiagnosisTest {
             var value = console.shard("value", "k");
             var range = console.shard("range", "k");
             var even = console.shard("even", "k");
+            console.admin.run("{configureCollectionBalancing: 'd.range', balanceByLoad: false}");
             AtomicLong next = new AtomicLong(100);
             Runnable workload = () -> {
                 rising.insertMany(documents(20, _ -> next.incrementAndGet()));
@@ -55,8 +56,8 @@ class DiagnosisTest {
             problems.forEach(problem -> fix(console, problem));
             assertThat(console.admin.row("d.rising").get("key")).isEqualTo(new Document("k", "hashed"));
             assertThat(console.admin.row("d.value").get("key")).isEqualTo(Document.parse("{k: 1, _id: 1}"));
-            assertThat(list(console.admin.run("{chunkMap: 'd.range'}"), "shards"))
-                    .allMatch(shard -> shard.getLong("documents") > 0);
+            assertThat(console.admin.run("{balancerCollectionStatus: 'd.range'}"))
+                    .containsEntry("balanceByLoad", true);
         }
     }
 

@@ -113,6 +113,11 @@ final class World implements AutoCloseable {
             BsonDocument unused = client().untilKnown(
                             "admin", new BsonDocument("addShard", new BsonString(shard.connectionString())));
         }
+        // Key samples are not seeded, so moves by load would not replay. LoadSimulationTest covers that policy.
+        var _ = client().untilKnown(
+                        "config",
+                        BsonDocument.parse(
+                                "{update: 'settings', updates: [{q: {_id: 'balanceByLoad'}, u: {$set: {enabled: false}}}]}"));
     }
 
     /** Replaces a router by a new process at the same address. */

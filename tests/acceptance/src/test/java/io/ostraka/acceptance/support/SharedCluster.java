@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Updates;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.time.Duration;
@@ -54,11 +56,16 @@ public final class SharedCluster implements ParameterResolver {
     }
 
     private static SharedCluster start() {
-        return new SharedCluster(EmbeddedCluster.start(ClusterSettings.DEFAULT
+        SharedCluster shared = new SharedCluster(EmbeddedCluster.start(ClusterSettings.DEFAULT
                 .withRouters(2)
                 .withChunkMegabytes(1)
                 .withBalancerIdle(Duration.ofMillis(500))
                 .withOrphanDelay(Duration.ofSeconds(2))));
+        // One test's load must not move another's chunks.
+        new Admin(shared.client)
+                .config("settings")
+                .updateOne(Filters.eq("_id", "balanceByLoad"), Updates.set("enabled", false));
+        return shared;
     }
 
     /** What is wrong in the catalog, whatever tests have done. */

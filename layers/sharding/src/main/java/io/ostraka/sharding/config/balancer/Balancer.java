@@ -7,6 +7,8 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Bell;
 import io.ostraka.sharding.balancer.BalancerPolicy;
+import io.ostraka.sharding.balancer.ClusterLoad;
+import io.ostraka.sharding.balancer.ClusterState;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.MovePlan.Decision;
 import io.ostraka.sharding.catalog.ShardRow;
@@ -21,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -60,6 +63,8 @@ public final class Balancer implements AutoCloseable {
     private final ChunkMigrations moves;
     private final Defragmenter defragmenter;
     private final Limits limits;
+    private final LoadInputs loads;
+    private final DecisionLog decisions;
     private final Pause pause;
     private final Bell roundEnded = new Bell();
     private final AtomicLong rounds = new AtomicLong();
@@ -67,7 +72,14 @@ public final class Balancer implements AutoCloseable {
     private volatile boolean inRound;
     private volatile String hindrance = "";
 
-    public Balancer(ConfigServices services, ChunkMigrations moves, Defragmenter defragmenter, Limits limits) {
+    public Balancer(
+            ConfigServices services,
+            ChunkMigrations moves,
+            Defragmenter defragmenter,
+            LoadInputs loads,
+            Limits limits) {
+        this.loads = loads;
+        decisions = new DecisionLog(services);
         this.defragmenter = defragmenter;
         this.services = services;
         this.moves = moves;
@@ -81,6 +93,10 @@ public final class Balancer implements AutoCloseable {
 
     boolean isInRound() {
         return inRound;
+    }
+
+    List<BsonDocument> recentDecisions() {
+        return decisions.recent();
     }
 
     long rounds() {
@@ -131,40 +147,50 @@ public final class Balancer implements AutoCloseable {
     }
 
     /** A move of a round. */
-    private record Begun(ShardId from, CompletableFuture<MigrationRunner.Outcome> outcome) {}
+    private record Begun(
+            BalancerPolicy.Move move, BsonDocument bounds, CompletableFuture<MigrationRunner.Outcome> outcome) {}
 
     private boolean round() {
         long started = services.clock().nanos();
         moves.splitAtZones();
-        List<BalancerPolicy.Move> wanted = BalancerPolicy.plan(moves.gather());
+        ClusterState state = moves.gather();
+        ClusterLoad load = loads.load(state, Set.of());
+        BalancerPolicy.Plan plan = BalancerPolicy.plan(state, load);
+        List<BalancerPolicy.Move> wanted = plan.moves();
         boolean defragments = defragmenter.step(moves);
         if (wanted.isEmpty()) {
+            plan.hotSpots().forEach(decisions::found);
+            loads.record(state, load, List.of());
             return moveDatabase() || defragments;
         }
         List<Begun> begun = new ArrayList<>();
         String error = "";
         for (BalancerPolicy.Move move : wanted) {
             try {
-                moves.begin(move).ifPresent(outcome -> begun.add(new Begun(move.from(), outcome)));
+                BsonDocument bounds =
+                        loads.bounds(move.collection(), move.part().range(), load.samples());
+                moves.begin(move).ifPresent(outcome -> begun.add(new Begun(move, bounds, outcome)));
             } catch (CommandException e) {
                 if (e.code() != ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS) {
                     error = e.getMessage(); // that a user moves something there meanwhile is no failure
                 }
             }
         }
-        int moved = 0;
+        List<Begun> moved = new ArrayList<>();
         for (Begun each : begun) {
             MigrationRunner.Outcome outcome = each.outcome.join();
             boolean committed = outcome.decision() == Decision.COMMITTED;
-            moves.ended(each.from, committed ? "" : outcome.reason());
+            moves.ended(each.move.from(), committed ? "" : outcome.reason());
             if (committed) {
-                moved++;
+                moved.add(each);
             } else {
                 error = outcome.reason();
             }
         }
-        note((services.clock().nanos() - started) / 1_000_000, wanted.size(), moved, error);
-        return moved > 0;
+        loads.record(state, load, moved.stream().map(Begun::move).toList());
+        moved.forEach(each -> decisions.moved(each.move, each.bounds));
+        note((services.clock().nanos() - started) / 1_000_000, wanted.size(), moved.size(), error);
+        return !moved.isEmpty();
     }
 
     /** Gives a database another primary whose own is to be emptied and has no chunks left. @return whether one was moved */

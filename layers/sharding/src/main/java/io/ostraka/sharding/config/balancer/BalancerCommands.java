@@ -9,13 +9,18 @@ import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.sharding.balancer.BalancerPolicy;
+import io.ostraka.sharding.balancer.ClusterLoad;
 import io.ostraka.sharding.balancer.ClusterState;
+import io.ostraka.sharding.balancer.HotSpot;
+import io.ostraka.sharding.balancer.LoadLedger;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.ShardingSettings;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
@@ -28,19 +33,26 @@ import org.bson.BsonString;
  * <pre>
  * { balancerStart: 1 }  →  { }
  * { balancerStop: 1 }   →  { }   after the running round has ended; 50 if maxTimeMS passes first
- * { balancerStatus: 1 } →  { mode: "full" | "off", inBalancerRound, numBalancerRounds }
- * { balancerCollectionStatus: "db.coll" } → { chunkSize, balancerCompliant, firstComplianceViolation?, note? }
+ * { balancerStatus: 1 } →  { mode: "full" | "off", inBalancerRound, numBalancerRounds, recentDecisions? }
+ * { balancerCollectionStatus: "db.coll", dryRun: bool? }
+ *     → { chunkSize, balancerCompliant, firstComplianceViolation?, detail?, note?, balanceByLoad, load?, plannedMoves? }
  * </pre>
  */
 public final class BalancerCommands {
     /** How long {@code balancerStop} without a deadline waits for the moves of a round to end. */
     private static final long ROUND_MILLIS = 600_000;
 
+    private static final int DRY_RUN_ROUNDS = 20;
+
+    private record StatusRequest(Namespace namespace, boolean dryRun) {}
+
     private final ConfigServices services;
+    private final LoadInputs loads;
     private final Balancer balancer;
     private final ChunkMigrations moves;
 
-    public BalancerCommands(ConfigServices services, Balancer balancer, ChunkMigrations moves) {
+    public BalancerCommands(ConfigServices services, Balancer balancer, ChunkMigrations moves, LoadInputs loads) {
+        this.loads = loads;
         this.services = services;
         this.balancer = balancer;
         this.moves = moves;
@@ -59,7 +71,8 @@ public final class BalancerCommands {
                 ShardingSpecs.BALANCER_STATUS.forwarded().withParser(_ -> 1).handle(this::status),
                 ShardingSpecs.BALANCER_COLLECTION_STATUS
                         .forwarded()
-                        .withParser(fields -> Namespace.parse(fields.ownString()))
+                        .withParser(fields ->
+                                new StatusRequest(Namespace.parse(fields.ownString()), fields.bool("dryRun", false)))
                         .handle(this::collectionStatus));
     }
 
@@ -80,36 +93,75 @@ public final class BalancerCommands {
     }
 
     private BsonDocument status(int one, Operation operation) {
-        return new BsonDocument("mode", new BsonString(services.settings().balancerOn() ? "full" : "off"))
+        BsonDocument reply = new BsonDocument(
+                        "mode", new BsonString(services.settings().balancerOn() ? "full" : "off"))
                 .append("inBalancerRound", BsonBoolean.valueOf(balancer.isInRound()))
                 .append("numBalancerRounds", new BsonInt64(balancer.rounds()));
+        List<BsonDocument> decisions = balancer.recentDecisions();
+        return decisions.isEmpty() ? reply : reply.append("recentDecisions", new BsonArray(decisions));
     }
 
-    private BsonDocument collectionStatus(Namespace namespace, Operation operation) {
+    private BsonDocument collectionStatus(StatusRequest request, Operation operation) {
+        Namespace namespace = request.namespace();
         ClusterState state = moves.gather();
         ClusterState.Collection collection = state.collections().stream()
                 .filter(each -> each.table().namespace().equals(namespace))
                 .findFirst()
                 .orElseThrow(() -> NAMESPACE_NOT_SHARDED.because("Collection '%s' is not sharded", namespace));
-        Optional<CollectionRow> defragmented = services.catalog()
-                .collection(namespace)
-                .filter(row -> row.defragmentation().isPresent());
-        if (defragmented.isPresent()) {
-            return new BsonDocument(
-                            "chunkSize", new BsonDouble((double) collection.chunkBytes() / ShardingSettings.MEGABYTE))
-                    .append("balancerCompliant", BsonBoolean.FALSE)
-                    .append("firstComplianceViolation", new BsonString("defragmentingChunks"))
-                    .append("details", Defragmenter.details(services, defragmented.get()));
-        }
-        Optional<BalancerPolicy.Reason> violation = BalancerPolicy.violation(state, collection);
+        Optional<CollectionRow> row = services.catalog().collection(namespace);
+        ClusterLoad load = loads.load(state, request.dryRun() ? Set.of(collection.uuid()) : Set.of());
+        BalancerPolicy.Plan status = BalancerPolicy.status(state, load, collection);
+        boolean defragmenting = row.flatMap(CollectionRow::defragmentation).isPresent();
         BsonDocument reply = new BsonDocument(
                         "chunkSize", new BsonDouble((double) collection.chunkBytes() / ShardingSettings.MEGABYTE))
-                .append("balancerCompliant", BsonBoolean.valueOf(violation.isEmpty()));
-        violation.ifPresent(reason -> {
-            reply.append("firstComplianceViolation", new BsonString(reason.word()));
-            obstacle(collection, reason).ifPresent(why -> reply.append("note", new BsonString(why)));
-        });
+                .append(
+                        "balancerCompliant",
+                        BsonBoolean.valueOf(!defragmenting && status.moves().isEmpty()));
+        if (defragmenting) {
+            reply.append("firstComplianceViolation", new BsonString("defragmentingChunks"))
+                    .append("details", Defragmenter.details(services, row.orElseThrow()));
+        } else if (!status.moves().isEmpty()) {
+            BalancerPolicy.Move move = status.moves().getFirst();
+            reply.append(
+                            "firstComplianceViolation",
+                            new BsonString(move.reason().word()))
+                    .append("detail", new BsonString(move.detail()));
+            obstacle(collection, move.reason()).ifPresent(why -> reply.append("note", new BsonString(why)));
+        }
+        reply.append(
+                "balanceByLoad",
+                BsonBoolean.valueOf(
+                        row.filter(services.settings()::balancesByLoad).isPresent()));
+        if (load.balanced().contains(collection.uuid())) {
+            reply.append("load", describe(state, load, status.hotSpots()));
+        }
+        if (request.dryRun()) {
+            reply.append(
+                    "plannedMoves",
+                    new BsonArray(BalancerPolicy.preview(state, load, DRY_RUN_ROUNDS).stream()
+                            .filter(move -> move.collection().uuid().equals(collection.uuid()))
+                            .map(move -> DecisionLog.describe(
+                                    move, loads.bounds(collection, move.part().range(), load.samples())))
+                            .toList()));
+        }
         return reply;
+    }
+
+    private static BsonDocument describe(ClusterState state, ClusterLoad load, List<HotSpot> hotSpots) {
+        LoadLedger ledger = new LoadLedger(state, load);
+        BsonDocument rates = new BsonDocument();
+        state.shards()
+                .forEach(shard -> rates.put(shard.id().name(), new BsonDouble(Math.rint(ledger.rate(shard.id())))));
+        return new BsonDocument("operationsPerSecond", rates)
+                .append(
+                        "hotSpots",
+                        new BsonArray(
+                                hotSpots.stream().map(DecisionLog::describe).toList()))
+                .append(
+                        "unsampledShards",
+                        new BsonArray(load.unsampled().stream()
+                                .map(shard -> new BsonString(shard.name()))
+                                .toList()));
     }
 
     /** Why nothing is done about it, if nothing is. */

@@ -30,7 +30,8 @@ import org.bson.BsonString;
  * Commands for the balancing settings of one collection.
  *
  * <pre>
- * { configureCollectionBalancing: "db.coll", chunkSize: MiB?, defragmentCollection: bool?, enableAutoMerger: bool? } →  { }
+ * { configureCollectionBalancing: "db.coll", chunkSize: MiB?, defragmentCollection: bool?, enableAutoMerger: bool?,
+ *   balanceByLoad: bool? } →  { }
  * { mergeAllChunksOnShard: "db.coll", shard, maxNumberOfChunksToMerge: n? }                            →  { }
  * </pre>
  *
@@ -51,7 +52,8 @@ public final class CollectionBalancingCommands {
             Namespace namespace,
             Optional<Double> chunkSize,
             Optional<Boolean> defragment,
-            Optional<Boolean> autoMerger) {}
+            Optional<Boolean> autoMerger,
+            Optional<Boolean> byLoad) {}
 
     private record MergeRequest(Namespace namespace, ShardId shard, long most) {}
 
@@ -83,7 +85,9 @@ public final class CollectionBalancingCommands {
                 fields.has("defragmentCollection")
                         ? Optional.of(fields.bool("defragmentCollection", false))
                         : Optional.empty(),
-                fields.has("enableAutoMerger") ? Optional.of(fields.bool("enableAutoMerger", true)) : Optional.empty());
+                fields.has("enableAutoMerger") ? Optional.of(fields.bool("enableAutoMerger", true)) : Optional.empty(),
+                fields.value(ShardingSettings.BALANCE_BY_LOAD)
+                        .map(_ -> fields.bool(ShardingSettings.BALANCE_BY_LOAD, true)));
     }
 
     private static MergeRequest merging(Fields fields) {
@@ -112,6 +116,7 @@ public final class CollectionBalancingCommands {
                 }
             });
             request.autoMerger.ifPresent(on -> row.put("enableAutoMerge", BsonBoolean.valueOf(on)));
+            request.byLoad.ifPresent(on -> row.put(ShardingSettings.BALANCE_BY_LOAD, BsonBoolean.valueOf(on)));
             request.defragment.ifPresent(on -> defragment(row, on));
         });
         if (request.chunkSize.isPresent()) {

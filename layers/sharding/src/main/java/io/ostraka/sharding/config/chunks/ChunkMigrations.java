@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
@@ -37,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonDocument;
+import org.bson.BsonInt64;
 import org.bson.BsonValue;
 
 /**
@@ -187,6 +189,7 @@ public final class ChunkMigrations {
         Map<String, Map<ShardId, Long>> bytes = new HashMap<>();
         // Somebody has dropped the index of a hashed key: nothing moves until there is one again.
         Set<String> stuck = new HashSet<>();
+        List<ClusterState.Shard> states = new ArrayList<>();
         for (ShardRow shard : shards) {
             BsonDocument reply = services.shards()
                     .call(shard.id(), new DataSizesRequest().toBson(), Deadline.in(services.clock(), SIZES_MILLIS));
@@ -194,6 +197,10 @@ public final class ChunkMigrations {
                 bytes.computeIfAbsent(size.getKey(), _ -> new HashMap<>())
                         .put(shard.id(), size.getValue().asNumber().longValue());
             }
+            // Earlier releases do not report their free space.
+            long freeBytes =
+                    reply.getInt64("freeBytes", new BsonInt64(Long.MAX_VALUE)).getValue();
+            states.add(new ClusterState.Shard(shard.id(), shard.draining(), shard.zones(), freeBytes));
             reply.getArray("withoutKeyIndex")
                     .forEach(name -> stuck.add(name.asString().getValue()));
         }
@@ -220,11 +227,7 @@ public final class ChunkMigrations {
                     jumbo,
                     zones.of(row)));
         }
-        return new ClusterState(
-                shards.stream()
-                        .map(shard -> new ClusterState.Shard(shard.id(), shard.draining(), shard.zones()))
-                        .toList(),
-                collections);
+        return new ClusterState(states, collections);
     }
 
     /**
@@ -251,8 +254,8 @@ public final class ChunkMigrations {
         return row.flatMap(chunk -> services.plans()
                         .open(
                                 namespace,
-                                chunk.min(),
-                                chunk.max(),
+                                move.part().min().map(RawDocument::toBson).orElseGet(chunk::min),
+                                move.part().max().map(RawDocument::toBson).orElseGet(chunk::max),
                                 move.to(),
                                 services.settings().waitsForDelete()))
                 .map(plan -> services.moves().run(plan));

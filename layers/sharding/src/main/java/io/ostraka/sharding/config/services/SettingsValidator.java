@@ -36,6 +36,8 @@ public final class SettingsValidator {
                     new Form(
                             SettingsValidator::isChunkSize,
                             "an integer of megabytes from 1 to " + ShardingSettings.MAX_CHUNK_MEGABYTES)),
+            ShardingSettings.BALANCE_BY_LOAD,
+            Map.of("enabled", SWITCH, "windowSeconds", seconds(8, 120), "coolSeconds", seconds(1, Integer.MAX_VALUE)),
             "autosplit",
             Map.of("enabled", SWITCH),
             "automerge",
@@ -58,8 +60,15 @@ public final class SettingsValidator {
                     new Form(value -> value.isBoolean() || value.isDocument(), "true, false or a write concern")));
 
     /** Fields without which a document says nothing. */
-    private static final Map<String, String> NEEDED =
-            Map.of("chunksize", "value", "autosplit", "enabled", "automerge", "enabled");
+    private static final Map<String, String> NEEDED = Map.of(
+            "chunksize",
+            "value",
+            "autosplit",
+            "enabled",
+            "automerge",
+            "enabled",
+            ShardingSettings.BALANCE_BY_LOAD,
+            "enabled");
 
     private SettingsValidator() {}
 
@@ -105,6 +114,14 @@ public final class SettingsValidator {
                 throw BAD_VALUE.because("Unknown setting '%s'. Did you mean '%s'?", name, known);
             }
         }
+    }
+
+    private static Form seconds(int min, int max) {
+        return new Form(
+                value -> value.isNumber()
+                        && value.asNumber().doubleValue()
+                                == Math.clamp(value.asNumber().longValue(), min, max),
+                "an integer from " + min + " to " + max);
     }
 
     private static boolean isChunkSize(BsonValue value) {

@@ -3,6 +3,7 @@ package io.ostraka.sharding.config.services;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
+import java.time.Duration;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.List;
@@ -20,6 +21,9 @@ public final class ShardingSettings {
     public static final long MEGABYTE = 1L << 20;
     /** The largest chunk size, in megabytes. */
     public static final int MAX_CHUNK_MEGABYTES = 1_024;
+
+    /** The cluster's setting, and the field of a collection that overrides it. */
+    public static final String BALANCE_BY_LOAD = "balanceByLoad";
 
     private final CatalogStore store;
 
@@ -64,6 +68,36 @@ public final class ShardingSettings {
     /** Whether chunks that hold little are merged. */
     public boolean automerge() {
         return isOn("automerge", "enabled", true);
+    }
+
+    /** Returns the setting that a new cluster stores. An upgraded cluster lacks it. */
+    public static CatalogStore.Change enableBalanceByLoad() {
+        return new CatalogStore.Change.Put(
+                ClusterCatalog.SETTINGS,
+                new BsonDocument("_id", new BsonString(BALANCE_BY_LOAD)).append("enabled", BsonBoolean.TRUE));
+    }
+
+    public boolean balancesByLoad(CollectionRow collection) {
+        return collection.document().get(BALANCE_BY_LOAD) instanceof BsonBoolean own
+                ? own.getValue()
+                : isOn(BALANCE_BY_LOAD, "enabled", false);
+    }
+
+    /** Returns how long a load must last before it is balanced. */
+    public Duration loadWindow() {
+        return loadSeconds("windowSeconds", Duration.ofMinutes(1));
+    }
+
+    /** Returns how long a range must be cold before it moves back. The default outlasts a daily cycle. */
+    public Duration loadCooling() {
+        return loadSeconds("coolSeconds", Duration.ofHours(25));
+    }
+
+    private Duration loadSeconds(String field, Duration otherwise) {
+        BsonDocument row = row(BALANCE_BY_LOAD);
+        return SettingsValidator.holds(BALANCE_BY_LOAD, row, field)
+                ? Duration.ofSeconds(row.getNumber(field).longValue())
+                : otherwise;
     }
 
     /** Whether the balancer is switched on. */

@@ -1,0 +1,67 @@
+package io.ostraka.sharding.balancer;
+
+import io.ostraka.core.placement.Chunk;
+import io.ostraka.core.placement.ShardId;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** The step of {@link BalancerPolicy} that returns a small, cooled chunk to its neighbour, so that they can merge. */
+@NullMarked
+final class CooledRule {
+    private CooledRule() {}
+
+    static void plan(Round round) {
+        if (!round.moves.isEmpty() || !round.load.unsampled().isEmpty()) {
+            return;
+        }
+        round.load.cooled().stream()
+                .filter(cooled -> round.load.balanced().contains(cooled.collection()))
+                .flatMap(cooled -> round
+                        .state
+                        .collection(cooled.collection())
+                        .flatMap(collection -> moveBack(round, collection, cooled))
+                        .stream())
+                .findFirst()
+                .ifPresent(round::add);
+    }
+
+    private static Optional<BalancerPolicy.Move> moveBack(
+            Round round, ClusterState.Collection collection, ClusterLoad.MovedRange cooled) {
+        Chunk chunk = collection.chunkAt(cooled.range().min()).orElse(null);
+        if (chunk == null) {
+            return Optional.empty();
+        }
+        ShardId to = cooled.origin();
+        Optional<String> zone = collection.zoneOf(chunk.range());
+        List<ClusterState.Shard> shards = round.state.shards().stream()
+                .filter(shard -> shard.accepts(zone))
+                .toList();
+        if (!collection.mayMove()
+                || !cooled.range().covers(chunk.range())
+                || chunk.owner().equals(to)
+                || round.ledger.isWarm(collection.uuid(), chunk.range())
+                || shards.stream().noneMatch(shard -> shard.id().equals(to) && shard.hasRoomFor(collection))) {
+            return Optional.empty();
+        }
+        ChunkPart part = ChunkPart.whole(chunk);
+        long bytes = round.load.sizes().bytes(collection, part);
+        var move = new BalancerPolicy.Move(
+                collection,
+                part,
+                to,
+                BalancerPolicy.Reason.COOLED,
+                bytes,
+                String.format(
+                        Locale.ROOT, "The range has cooled. Its %,d bytes return to %s to be merged.", bytes, to));
+        Map<ShardId, Long> after = collection.after(move).bytes();
+        var sizes = shards.stream()
+                .mapToLong(shard -> after.getOrDefault(shard.id(), 0L))
+                .summaryStatistics();
+        return Optional.of(move)
+                .filter(_ -> bytes < collection.chunkBytes() / 2
+                        && sizes.getMax() - sizes.getMin() <= collection.chunkBytes());
+    }
+}

@@ -1,0 +1,50 @@
+package io.ostraka.sharding.balancer;
+
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.NullMarked;
+
+/** Sums operations per second for each period of the observation window. */
+@NullMarked
+final class Rates {
+    private static final int MIN_SAMPLES = 16;
+
+    private final double[] periods = new double[ClusterLoad.PERIODS];
+    private int samples;
+
+    static Rates of(List<ClusterLoad.Sample> samples) {
+        Rates rates = new Rates();
+        samples.forEach(rates::add);
+        return rates;
+    }
+
+    void add(ClusterLoad.Sample sample) {
+        periods[sample.period()] += sample.rate();
+        samples++;
+    }
+
+    void shift(double rate) {
+        Arrays.setAll(periods, i -> periods[i] + rate);
+    }
+
+    double mean() {
+        double sum = 0;
+        for (double rate : periods) {
+            sum += rate;
+        }
+        return sum / periods.length;
+    }
+
+    double lowest() {
+        return Arrays.stream(periods).min().orElseThrow();
+    }
+
+    double latest() {
+        return periods[periods.length - 1];
+    }
+
+    /** False for a burst, for a load that passes through the keys, and for too few samples to tell. */
+    boolean isSteady() {
+        return samples >= MIN_SAMPLES && lowest() >= mean() / 2;
+    }
+}

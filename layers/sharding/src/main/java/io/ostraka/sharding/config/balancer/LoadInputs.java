@@ -1,0 +1,126 @@
+package io.ostraka.sharding.config.balancer;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.placement.KeyRange;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.sharding.balancer.BalancerPolicy;
+import io.ostraka.sharding.balancer.ChunkPart;
+import io.ostraka.sharding.balancer.ClusterLoad;
+import io.ostraka.sharding.balancer.ClusterState;
+import io.ostraka.sharding.balancer.LoadMoves;
+import io.ostraka.sharding.catalog.ChunkRow;
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.protocol.ChunkRequests.ChunkSizesRequest;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** Assembles the policy's {@link ClusterLoad} from samples, settings and earlier rounds. Thread-safe. */
+@NullMarked
+public final class LoadInputs {
+    private static final long SIZE_TIMEOUT_MILLIS = 30_000;
+
+    /** The size assumed for a range that could not be measured, at which no move pays off. */
+    private static final long UNKNOWN_BYTES = 1L << 50;
+
+    private final ConfigServices services;
+    private final LoadCollector collector;
+    private final LoadMoves history = new LoadMoves();
+
+    public LoadInputs(ConfigServices services, LoadCollector collector) {
+        this.services = services;
+        this.collector = collector;
+    }
+
+    /** Returns the load, treating the {@code assumed} collections as if they had {@code balanceByLoad}. */
+    ClusterLoad load(ClusterState state, Set<UUID> assumed) {
+        Set<UUID> balanced = new HashSet<>();
+        Set<UUID> merged = new HashSet<>();
+        for (CollectionRow row : services.catalog().collections(Optional.empty())) {
+            if (!row.isUnsplittable()
+                    && (assumed.contains(row.uuid()) || services.settings().balancesByLoad(row))) {
+                balanced.add(row.uuid());
+            }
+            if (row.mayMerge()) {
+                merged.add(row.uuid());
+            }
+        }
+        if (balanced.isEmpty() || state.shards().size() < 2) {
+            return ClusterLoad.NONE;
+        }
+        LoadCollector.Snapshot snapshot = collector.snapshot(state);
+        return new ClusterLoad(
+                snapshot.samples(),
+                balanced,
+                snapshot.unsampled(),
+                services.settings().autosplit(),
+                history.relieving(),
+                history
+                        .coldSince(
+                                nowMillis() - services.settings().loadCooling().toMillis())
+                        .stream()
+                        .filter(range -> merged.contains(range.collection())
+                                && services.settings().automerge())
+                        .toList(),
+                (collection, part) -> measure(collection, part, snapshot.samples()));
+    }
+
+    void record(ClusterState state, ClusterLoad load, List<BalancerPolicy.Move> committed) {
+        history.record(state, load, committed, nowMillis());
+    }
+
+    private long nowMillis() {
+        return services.clock().nanos() / 1_000_000;
+    }
+
+    private ChunkRow chunk(ClusterState.Collection collection, KeyRange range) {
+        Namespace namespace = collection.table().namespace();
+        return services.catalog()
+                .chunk(namespace, range.min())
+                .orElseThrow(
+                        () -> ErrorCode.NAMESPACE_NOT_SHARDED.because("Collection '%s' is not sharded", namespace));
+    }
+
+    /** Returns {@code {min, max}}. Each bound is a sampled key or a bound of the stored chunk, also in a dry run. */
+    BsonDocument bounds(ClusterState.Collection collection, KeyRange range, List<ClusterLoad.Sample> samples) {
+        ChunkRow chunk = chunk(collection, range);
+        BsonDocument bounds = new BsonDocument("min", chunk.min()).append("max", chunk.max());
+        if (!chunk.range().equals(range)) {
+            Map.of("min", range.min(), "max", range.max())
+                    .forEach((name, key) -> samples.stream()
+                            .filter(sample -> Arrays.equals(sample.key(), key)
+                                    && sample.collection().equals(collection.uuid()))
+                            .findFirst()
+                            .ifPresent(sample -> bounds.put(name, sample.bound().toBson())));
+        }
+        return bounds;
+    }
+
+    private long measure(ClusterState.Collection collection, ChunkPart part, List<ClusterLoad.Sample> samples) {
+        try {
+            var request = new ChunkSizesRequest(
+                    collection.table().namespace(), List.of(bounds(collection, part.range(), samples)));
+            return services.shards()
+                    .call(
+                            chunk(collection, part.range()).shard(),
+                            request.toBson(),
+                            Deadline.in(services.clock(), SIZE_TIMEOUT_MILLIS))
+                    .getArray("bytes")
+                    .getFirst()
+                    .asInt64()
+                    .getValue();
+        } catch (CommandException error) {
+            // Drains and other collections must not wait for this range.
+            return UNKNOWN_BYTES;
+        }
+    }
+}

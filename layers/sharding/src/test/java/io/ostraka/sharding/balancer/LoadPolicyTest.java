@@ -1,0 +1,98 @@
+package io.ostraka.sharding.balancer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.core.placement.ShardId;
+import java.util.Set;
+import java.util.function.IntToDoubleFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+
+@NullMarked
+class LoadPolicyTest {
+    private static final IntToDoubleFunction HOT_RANGE = key -> key >= 110 && key < 170 ? 10 : 0;
+    private static final ShardId FIRST = new ShardId("s0");
+    private static final ShardId SECOND = new ShardId("s1");
+    private static final ShardId THIRD = new ShardId("s2");
+
+    private final SimulatedCluster cluster = new SimulatedCluster(3, 1);
+
+    @Test
+    void spreadsOnlyTheHotKeysAndReturnsThemWhenCool() {
+        cluster.coolingSteps = 5;
+        assertThat(cluster.run(8, HOT_RANGE)).isBetween(2, 4);
+        assertThat(cluster.imbalance(HOT_RANGE)).isLessThan(1.15);
+        assertThat(cluster.movedShare() * cluster.keys).isLessThan(45);
+        assertThat(cluster.run(10, HOT_RANGE)).isZero();
+        cluster.run(15, _ -> 0);
+        assertThat(cluster.imbalance(HOT_RANGE)).isEqualTo(3);
+    }
+
+    @Test
+    void ignoresBurstsAndLightLoad() {
+        cluster.run(3, key -> 100 * HOT_RANGE.applyAsDouble(key));
+        cluster.run(8, key -> HOT_RANGE.applyAsDouble(key) / 20);
+        assertThat(cluster.moves).isEmpty();
+    }
+
+    @Test
+    void reportsOneHotKey() {
+        assertThat(cluster.run(6, key -> key == 7 ? 900 : 0)).isZero();
+        assertThat(cluster.hotSpots).extracting(HotSpot::reason).containsExactly("hotValue");
+    }
+
+    @Test
+    void separatesTwoHotKeys() {
+        assertThat(cluster.run(12, key -> key == 7 || key == 8 ? 900 : 0)).isOne();
+    }
+
+    @Test
+    void reportsARisingKey() {
+        IntStream.range(290, 300).forEach(now -> cluster.run(1, key -> key / 10 == now ? 90 : 0));
+        assertThat(cluster.moves).isEmpty();
+        assertThat(cluster.hotSpots).extracting(HotSpot::reason).containsExactly("monotonicKey");
+    }
+
+    @Test
+    void rejectsAMoveThatDoesNotPayOff() {
+        assertThat(cluster.run(6, key -> key < 1_000 ? 0.1 : 0)).isZero();
+        assertThat(cluster.hotSpots).extracting(HotSpot::reason).containsExactly("tooCostly");
+    }
+
+    @Test
+    void avoidsAShardThatIsBusyWithOtherCollections() {
+        cluster.unshardedRates.put(SECOND, 400.0);
+        assertOnlyTheThirdShardReceives();
+    }
+
+    @Test
+    void avoidsAFullDisk() {
+        cluster.shards.set(1, new ClusterState.Shard(SECOND, false, Set.of(), 1 << 20));
+        assertOnlyTheThirdShardReceives();
+    }
+
+    @Test
+    void staysWithinAZone() {
+        cluster.shards.set(0, new ClusterState.Shard(FIRST, false, Set.of("z")));
+        cluster.shards.set(2, new ClusterState.Shard(THIRD, false, Set.of("z")));
+        cluster.zones.add(new Zone(cluster.range(100, 200), "z"));
+        assertOnlyTheThirdShardReceives();
+    }
+
+    @Test
+    void drainsFirst() {
+        cluster.shards.set(1, new ClusterState.Shard(SECOND, true, Set.of()));
+        assertOnlyTheThirdShardReceives();
+        assertThat(cluster.table.chunksOf(SECOND)).isZero();
+    }
+
+    private void assertOnlyTheThirdShardReceives() {
+        cluster.run(14, HOT_RANGE);
+        assertThat(cluster.moves)
+                .filteredOn(move -> move.reason() == BalancerPolicy.Reason.LOAD)
+                .extracting(BalancerPolicy.Move::to)
+                .containsOnly(THIRD);
+        assertThat(cluster.run(6, HOT_RANGE)).isZero();
+    }
+}

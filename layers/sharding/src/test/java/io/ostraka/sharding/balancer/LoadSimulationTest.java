@@ -1,0 +1,74 @@
+package io.ostraka.sharding.balancer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.IntToDoubleFunction;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs the balancer's policy on 100 shards with 1,000 operations per second each on average. */
+@NullMarked
+@Tag("long")
+class LoadSimulationTest {
+
+    private static final int QUIET_STEPS = 20;
+
+    private final SimulatedCluster cluster = new SimulatedCluster(100, Long.getLong("ostraka.seed", 1));
+
+    /** Puts a fifth of the load on 2% of the keys. */
+    private static IntToDoubleFunction hotFrom(int first) {
+        return key -> key >= first && key < first + 2_000 ? 10.8 : 0.8;
+    }
+
+    private void settle(String name, IntToDoubleFunction rate) {
+        double before = cluster.imbalance(rate);
+        int moves = cluster.settle(rate);
+        int later = cluster.run(QUIET_STEPS, rate);
+        System.out.printf(
+                Locale.ROOT,
+                "%s: busiest shard %.2f -> %.2f times the mean, %d moves, then %d; %.1f%% of the data moved so far%n",
+                name,
+                before,
+                cluster.imbalance(rate),
+                moves,
+                later,
+                100 * cluster.movedShare());
+        assertThat(cluster.imbalance(rate)).isLessThan(1.25);
+        assertThat(later).as("moves after settling").isZero();
+    }
+
+    @Test
+    void leavesAUniformLoadAlone() {
+        settle("uniform", _ -> 1);
+        assertThat(cluster.moves).isEmpty();
+    }
+
+    /** The load of 1,000 tenants with 100 keys each follows Zipf's law. */
+    @Test
+    void spreadsAZipfLoad() {
+        settle("Zipf", key -> 133.6 / (1 + Math.floorMod(key / 100 * 377, 1_000)));
+    }
+
+    @Test
+    void followsAShiftingLoad() {
+        for (int first : List.of(5_000, 6_000, 70_500)) {
+            settle("shifting", hotFrom(first));
+        }
+    }
+
+    @Test
+    void findsOneLayoutForDayAndNight() {
+        List<Integer> movesPerDay = new ArrayList<>();
+        for (int day = 0; day < 6; day++) {
+            movesPerDay.add(cluster.settle(hotFrom(5_000)) + cluster.settle(hotFrom(60_000)));
+        }
+        System.out.println("daily: moves per day " + movesPerDay);
+        settle("day", hotFrom(5_000));
+        assertThat(movesPerDay.getLast()).isZero();
+        assertThat(cluster.imbalance(hotFrom(60_000))).isLessThan(1.25);
+    }
+}
