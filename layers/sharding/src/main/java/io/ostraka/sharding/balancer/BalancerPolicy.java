@@ -24,6 +24,9 @@ import java.util.stream.Stream;
  * differ by no more than one chunk size.
  */
 public final class BalancerPolicy {
+    /** The tolerated size difference, in chunks, while a collection has ranges that moved for their load. */
+    private static final int LOADED_GAP_CHUNKS = 3;
+
     /** Why a chunk should move, in the order in which reasons count. */
     public enum Reason {
         DRAINING("draining"),
@@ -58,11 +61,16 @@ public final class BalancerPolicy {
     }
 
     /** Moves that can run at once, and the overloads that no move relieves. */
-    public record Plan(List<Move> moves, List<HotSpot> hotSpots) {}
+    public record Plan(List<Move> moves, List<HotSpot> hotSpots, Set<ShardId> tooCostly) {}
 
     /** One collection being looked at: its chunks by zone and shard. One thread. */
     private static final class Look {
         private final Round round;
+        private final List<ClusterLoad.MovedRange> placed;
+
+        /** The bytes that left each shard for their load. Refilling them would overload it again. */
+        private final Map<ShardId, Long> shedBytes = new HashMap<>();
+
         private final ClusterState state;
         private final ClusterState.Collection collection;
         private final Map<Optional<String>, Map<ShardId, List<Chunk>>> chunks = new HashMap<>();
@@ -71,6 +79,10 @@ public final class BalancerPolicy {
 
         Look(Round round, ClusterState.Collection collection) {
             this.round = round;
+            placed = round.load.history().placed().stream()
+                    .filter(moved -> moved.collection().equals(collection.uuid()))
+                    .toList();
+            placed.forEach(moved -> shedBytes.merge(moved.origin(), moved.bytes(), Long::sum));
             this.state = round.state;
             this.collection = collection;
             this.donors = round.donors;
@@ -189,10 +201,11 @@ public final class BalancerPolicy {
             for (ShardId from : fullest) {
                 // A chunk's size is not known. A move shifts the donor's mean on average.
                 long minGap = Math.max(
-                        collection.chunkBytes(),
+                        collection.chunkBytes() * (placed.isEmpty() ? 1 : LOADED_GAP_CHUNKS),
                         bytes(zone, from) / of(zone, from).size());
                 Optional<Move> move = emptiest.stream()
                         .takeWhile(to -> bytes(zone, from) - bytes(zone, to) > minGap)
+                        .filter(to -> bytes(zone, from) - bytes(zone, to) - shedBytes.getOrDefault(to, 0L) > minGap)
                         .flatMap(to -> pick(zone, from, to).map(chunk -> move(chunk, to, Reason.IMBALANCE)).stream())
                         .findFirst();
                 if (move.isPresent()) {
@@ -202,14 +215,21 @@ public final class BalancerPolicy {
             return Optional.empty();
         }
 
+        private boolean isPlaced(Chunk chunk) {
+            return placed.stream().anyMatch(moved -> moved.range().overlaps(chunk.range()));
+        }
+
         /** A chunk of the donor, beside one of the recipient's where there is one: neighbours can be merged. */
         private Optional<Chunk> pick(Optional<String> zone, ShardId from, ShardId to) {
+            // A range that moved for its load may be cold only for the night. It stays unless sizes are far apart.
+            boolean farApart = bytes(zone, from) > 2 * bytes(zone, to);
             List<Chunk> movable = of(zone, from).stream()
+                    .filter(chunk -> farApart || !isPlaced(chunk))
                     .filter(chunk -> !collection.jumbo().contains(chunk.range())
                             && round.ledger.canAbsorb(to, collection, chunk.range()))
                     .toList();
             List<Chunk> cold = movable.stream()
-                    .filter(chunk -> !round.ledger.isWarm(collection.uuid(), chunk.range()))
+                    .filter(chunk -> !isPlaced(chunk) && !round.ledger.isWarm(collection.uuid(), chunk.range()))
                     .toList();
             List<Chunk> candidates = cold.isEmpty() ? movable : cold;
             Set<ByteBuffer> edges = new HashSet<>();
@@ -245,7 +265,7 @@ public final class BalancerPolicy {
         new LoadRule(round).plan();
         addMoves(round, looks, Reason.IMBALANCE);
         CooledRule.plan(round);
-        return new Plan(List.copyOf(round.moves), List.copyOf(round.hotSpots));
+        return new Plan(List.copyOf(round.moves), List.copyOf(round.hotSpots), Set.copyOf(round.tooCostly));
     }
 
     private static void addMoves(Round round, List<Look> looks, Reason reason) {
@@ -263,9 +283,9 @@ public final class BalancerPolicy {
     public static List<Move> preview(ClusterState state, ClusterLoad load, int rounds) {
         List<Move> all = new ArrayList<>();
         ClusterState expected = state;
-        Set<ShardId> relieving = load.relieving();
+        Set<ShardId> relieving = load.history().relieving();
         for (int i = 0; i < rounds; i++) {
-            List<Move> moves = plan(expected, load.withRelieving(relieving)).moves();
+            List<Move> moves = plan(expected, load.forReport(relieving)).moves();
             if (!all.addAll(moves)) {
                 break;
             }
@@ -286,7 +306,7 @@ public final class BalancerPolicy {
 
     /** Returns a collection's most urgent move, if any, and its hot spots. Only load requires balancing to be enabled. */
     public static Plan status(ClusterState state, ClusterLoad load, ClusterState.Collection collection) {
-        Round round = new Round(state, load);
+        Round round = new Round(state, load.forReport(load.history().relieving()));
         Look look = new Look(round, collection);
         List<Move> moves = new ArrayList<>();
         for (Reason reason : Reason.values()) {
@@ -303,7 +323,8 @@ public final class BalancerPolicy {
                 round.hotSpots.stream()
                         .filter(spot ->
                                 spot.namespace().equals(collection.table().namespace()))
-                        .toList());
+                        .toList(),
+                Set.copyOf(round.tooCostly));
     }
 
     /** Chooses the shard for the top chunk of a rising key: the least loaded one that the chunk's zone allows. */

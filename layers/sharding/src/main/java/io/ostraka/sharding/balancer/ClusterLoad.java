@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardId;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
@@ -15,8 +16,7 @@ import org.jspecify.annotations.NullMarked;
  * @param balanced the collections with {@code balanceByLoad}
  * @param unsampled the shards whose load is unknown
  * @param maySplit whether a part of a chunk may move
- * @param relieving the shards that gave up load in the previous round
- * @param cooled ranges that moved for their load and have been idle for long
+ *
  */
 @NullMarked
 public record ClusterLoad(
@@ -24,14 +24,18 @@ public record ClusterLoad(
         Set<UUID> balanced,
         Set<ShardId> unsampled,
         boolean maySplit,
-        Set<ShardId> relieving,
-        List<MovedRange> cooled,
+        History history,
         RangeSizes sizes) {
     /** The observation window has this many periods, and a load must be present in each. */
     public static final int PERIODS = 4;
 
-    public static final ClusterLoad NONE =
-            new ClusterLoad(List.of(), Set.of(), Set.of(), false, Set.of(), List.of(), (_, _) -> 0);
+    public static final ClusterLoad NONE = new ClusterLoad(
+            List.of(),
+            Set.of(),
+            Set.of(),
+            false,
+            new History(Set.of(), Set.of(), List.of(), List.of()),
+            (_, _) -> OptionalLong.empty());
 
     /**
      * One sampled operation.
@@ -43,15 +47,33 @@ public record ClusterLoad(
      */
     public record Sample(ShardId shard, UUID collection, byte[] key, RawDocument bound, int period, double rate) {}
 
-    /** A range, and the shard that it left because of its load. */
-    public record MovedRange(UUID collection, KeyRange range, ShardId origin) {}
+    /** A range that left {@code origin} because of its load. {@code bytes} is 0 if it had already left. */
+    public record MovedRange(UUID collection, KeyRange range, ShardId origin, long bytes) {}
 
-    /** Measures the bytes in a part of a chunk. */
+    /**
+     * The results of earlier rounds.
+     *
+     * @param relieving the shards that gave up load in the previous round
+     * @param deferred the shards whose ranges were recently measured and found too costly to move
+     * @param placed the ranges that moved for their load
+     * @param cooled the placed ranges that have been idle for long
+     */
+    public record History(
+            Set<ShardId> relieving, Set<ShardId> deferred, List<MovedRange> placed, List<MovedRange> cooled) {}
+
+    /** Measures the bytes in a part of a chunk. The result is empty if its shard does not reply. */
     public interface RangeSizes {
-        long bytes(ClusterState.Collection collection, ChunkPart part);
+        OptionalLong bytes(ClusterState.Collection collection, ChunkPart part);
     }
 
-    ClusterLoad withRelieving(Set<ShardId> shards) {
-        return new ClusterLoad(samples, balanced, unsampled, maySplit, shards, cooled, sizes);
+    /** Returns this load for a report, which defers no shard. */
+    ClusterLoad forReport(Set<ShardId> shards) {
+        return new ClusterLoad(
+                samples,
+                balanced,
+                unsampled,
+                maySplit,
+                new History(shards, Set.of(), history.placed(), history.cooled()),
+                sizes);
     }
 }

@@ -4,7 +4,6 @@ import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.ShardId;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -17,7 +16,7 @@ final class CooledRule {
         if (!round.moves.isEmpty() || !round.load.unsampled().isEmpty()) {
             return;
         }
-        round.load.cooled().stream()
+        round.load.history().cooled().stream()
                 .filter(cooled -> round.load.balanced().contains(cooled.collection()))
                 .flatMap(cooled -> round
                         .state
@@ -47,7 +46,7 @@ final class CooledRule {
             return Optional.empty();
         }
         ChunkPart part = ChunkPart.whole(chunk);
-        long bytes = round.load.sizes().bytes(collection, part);
+        long bytes = round.load.sizes().bytes(collection, part).orElse(collection.chunkBytes());
         var move = new BalancerPolicy.Move(
                 collection,
                 part,
@@ -56,12 +55,11 @@ final class CooledRule {
                 bytes,
                 String.format(
                         Locale.ROOT, "The range has cooled. Its %,d bytes return to %s to be merged.", bytes, to));
-        Map<ShardId, Long> after = collection.after(move).bytes();
-        var sizes = shards.stream()
-                .mapToLong(shard -> after.getOrDefault(shard.id(), 0L))
-                .summaryStatistics();
-        return Optional.of(move)
-                .filter(_ -> bytes < collection.chunkBytes() / 2
-                        && sizes.getMax() - sizes.getMin() <= collection.chunkBytes());
+        long smallest = shards.stream()
+                .mapToLong(shard -> collection.bytes().getOrDefault(shard.id(), 0L))
+                .min()
+                .orElseThrow();
+        long gap = collection.bytes().getOrDefault(to, 0L) + bytes - smallest;
+        return Optional.of(move).filter(_ -> bytes < collection.chunkBytes() / 2 && gap <= collection.chunkBytes());
     }
 }

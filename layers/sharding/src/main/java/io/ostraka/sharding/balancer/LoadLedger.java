@@ -47,24 +47,30 @@ public final class LoadLedger {
         this.state = state;
         Map<UUID, ClusterState.Collection> byId = new HashMap<>();
         state.collections().forEach(collection -> byId.put(collection.uuid(), collection));
+        SampledChunk last = null;
         for (Sample sample : load.samples()) {
             ClusterState.Collection collection = byId.get(sample.collection());
             if (collection == null || sample.key().length == 0) {
                 rates(sample.shard()).add(sample);
                 continue;
             }
-            Chunk chunk = collection.table().chunkOf(sample.key());
-            rates(chunk.owner()).add(sample);
-            if (load.balanced().contains(sample.collection())) {
-                collections
-                        .computeIfAbsent(sample.collection(), _ -> new Rates())
-                        .add(sample);
-                chunks.computeIfAbsent(
-                                new ChunkId(sample.collection(), chunk.range()),
-                                _ -> new SampledChunk(collection, chunk, new ArrayList<>(), new Rates()))
-                        .add(sample);
+            if (last == null
+                    || !last.collection().uuid().equals(sample.collection())
+                    || !last.chunk().range().contains(sample.key())) {
+                Chunk chunk = collection.table().chunkOf(sample.key());
+                last = chunks.computeIfAbsent(
+                        new ChunkId(sample.collection(), chunk.range()),
+                        _ -> new SampledChunk(collection, chunk, new ArrayList<>(), new Rates()));
             }
+            last.add(sample);
         }
+        for (SampledChunk sampled : chunks.values()) {
+            rates(sampled.chunk().owner()).add(sampled.rates());
+            collections
+                    .computeIfAbsent(sampled.collection().uuid(), _ -> new Rates())
+                    .add(sampled.rates());
+        }
+        chunks.keySet().removeIf(id -> !load.balanced().contains(id.collection()));
     }
 
     Rates rates(ShardId shard) {

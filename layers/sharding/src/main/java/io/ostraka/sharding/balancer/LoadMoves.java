@@ -4,6 +4,7 @@ import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.balancer.ClusterLoad.MovedRange;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,29 +17,41 @@ import org.jspecify.annotations.NullMarked;
 /** Remembers the ranges that moved for their load, and when each was last warm. Thread-safe. */
 @NullMarked
 public final class LoadMoves {
-    /** Sampled keys have at most 4 KiB, which limits the memory to 8 MiB. */
+    /** Limits the memory to about 8 MiB with the longest sampled keys. */
     private static final int MAX_RANGES = 1_000;
 
+    private static final long DEFERRAL_MILLIS = 120_000;
+
     private final SequencedMap<MovedRange, Long> lastWarmMillis = new LinkedHashMap<>();
+    private final Map<ShardId, Long> deferredUntilMillis = new HashMap<>();
     private Set<ShardId> relieving = Set.of();
 
-    /** Records a finished round: its inputs and the moves that it committed. */
+    /** Records a finished round: its inputs, its plan and the moves that it committed. */
     public synchronized void record(
-            ClusterState state, ClusterLoad load, List<BalancerPolicy.Move> moves, long nowMillis) {
+            ClusterState state,
+            ClusterLoad load,
+            BalancerPolicy.Plan plan,
+            List<BalancerPolicy.Move> moves,
+            long nowMillis) {
         relieving = BalancerPolicy.relieved(moves);
+        deferredUntilMillis.values().removeIf(until -> until <= nowMillis);
+        plan.tooCostly().forEach(shard -> deferredUntilMillis.put(shard, nowMillis + DEFERRAL_MILLIS));
+        if (plan.moves().isEmpty()) {
+            // These cannot return, and become ordinary chunks.
+            load.history().cooled().forEach(lastWarmMillis::remove);
+        }
         if (!lastWarmMillis.isEmpty()) {
             LoadLedger ledger = new LoadLedger(state, load);
             lastWarmMillis
                     .keySet()
-                    .removeIf(moved -> chunk(state, moved)
-                            .filter(chunk -> !chunk.owner().equals(moved.origin()))
-                            .isEmpty());
-            // A cooled range that could not return waits for another period, so that it is not measured in every round.
-            Set<MovedRange> declined = moves.isEmpty() ? Set.copyOf(load.cooled()) : Set.of();
-            lastWarmMillis.replaceAll((moved, millis) -> declined.contains(moved)
-                            || ledger.isWarm(
-                                    moved.collection(),
-                                    chunk(state, moved).orElseThrow().range())
+                    .removeIf(moved -> !load.balanced().contains(moved.collection())
+                            || chunk(state, moved)
+                                    .filter(chunk -> !chunk.owner().equals(moved.origin()))
+                                    .isEmpty());
+
+            lastWarmMillis.replaceAll((moved, millis) -> ledger.isWarm(
+                            moved.collection(),
+                            chunk(state, moved).orElseThrow().range())
                     ? Long.valueOf(nowMillis)
                     : millis);
         }
@@ -61,20 +74,26 @@ public final class LoadMoves {
                 .map(MovedRange::origin)
                 .findFirst()
                 .orElse(move.from());
-        lastWarmMillis.put(new MovedRange(collection, range, origin), nowMillis);
+        lastWarmMillis.put(
+                new MovedRange(collection, range, origin, origin.equals(move.from()) ? move.bytes() : 0), nowMillis);
         if (lastWarmMillis.size() > MAX_RANGES) {
             lastWarmMillis.pollFirstEntry();
         }
     }
 
-    public synchronized Set<ShardId> relieving() {
-        return relieving;
-    }
-
-    public synchronized List<MovedRange> coldSince(long millis) {
-        return lastWarmMillis.entrySet().stream()
-                .filter(entry -> entry.getValue() < millis)
-                .map(Map.Entry::getKey)
-                .toList();
+    /** Returns the input of the next round. Forgets the cooled ranges of collections that must not be merged. */
+    public synchronized ClusterLoad.History history(long cooledBeforeMillis, Set<UUID> mergeable) {
+        lastWarmMillis
+                .entrySet()
+                .removeIf(entry -> entry.getValue() < cooledBeforeMillis
+                        && !mergeable.contains(entry.getKey().collection()));
+        return new ClusterLoad.History(
+                relieving,
+                Set.copyOf(deferredUntilMillis.keySet()),
+                List.copyOf(lastWarmMillis.keySet()),
+                lastWarmMillis.entrySet().stream()
+                        .filter(entry -> entry.getValue() < cooledBeforeMillis)
+                        .map(Map.Entry::getKey)
+                        .toList());
     }
 }

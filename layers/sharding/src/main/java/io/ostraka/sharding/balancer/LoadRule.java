@@ -66,6 +66,7 @@ final class LoadRule {
         round.state.shards().stream()
                 .filter(shard -> !shard.draining() && !round.donors.contains(shard.id()))
                 .map(ClusterState.Shard::id)
+                .filter(shard -> !round.load.history().deferred().contains(shard))
                 .sorted(Comparator.comparingDouble(ledger::rate).reversed())
                 .toList()
                 .forEach(this::relieve);
@@ -76,7 +77,7 @@ final class LoadRule {
     }
 
     private boolean isOverloaded(ShardId shard, Optional<String> zone) {
-        return round.load.relieving().contains(shard)
+        return round.load.history().relieving().contains(shard)
                 ? ledger.rate(shard) > RELIEVED * ledger.target(zone)
                 : ledger.rates(shard).lowest() > OVERLOADED * ledger.target(zone);
     }
@@ -94,8 +95,8 @@ final class LoadRule {
                 .flatMap(each -> recipient(each).stream().flatMap(to -> candidates(each, to)))
                 .sorted(Comparator.comparingDouble(Candidate::gain).reversed())
                 .limit(MAX_MEASURED)
-                .map(each -> new Measured(
-                        each, round.load.sizes().bytes(each.source().collection(), each.part())))
+                .flatMap(each -> round.load.sizes().bytes(each.source().collection(), each.part()).stream()
+                        .mapToObj(bytes -> new Measured(each, bytes)))
                 .min(Comparator.comparingDouble(Measured::paybackSeconds));
         if (best.isPresent() && best.get().paybackSeconds() <= MAX_PAYBACK_SECONDS) {
             Candidate chosen = best.get().candidate();
@@ -106,7 +107,10 @@ final class LoadRule {
                     Reason.LOAD,
                     best.get().bytes(),
                     describe(best.get())));
-        } else if (ledger.rates(shard).lowest() > OVERLOADED * ledger.target(Optional.empty())) {
+            return;
+        }
+        best.ifPresent(_ -> round.tooCostly.add(shard));
+        if (ledger.rates(shard).lowest() > OVERLOADED * ledger.target(Optional.empty())) {
             round.hotSpots.add(HotSpot.diagnose(ledger, shard, chunks, best.map(this::describe)));
         }
     }

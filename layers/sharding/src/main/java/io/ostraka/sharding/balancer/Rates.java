@@ -23,6 +23,11 @@ final class Rates {
         samples++;
     }
 
+    void add(Rates other) {
+        Arrays.setAll(periods, i -> periods[i] + other.periods[i]);
+        samples += other.samples;
+    }
+
     void shift(double rate) {
         Arrays.setAll(periods, i -> periods[i] + rate);
     }

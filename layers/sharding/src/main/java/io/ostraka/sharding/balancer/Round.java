@@ -17,6 +17,7 @@ final class Round {
     final LoadLedger ledger;
     final List<BalancerPolicy.Move> moves = new ArrayList<>();
     final List<HotSpot> hotSpots = new ArrayList<>();
+    final Set<ShardId> tooCostly = new HashSet<>();
     final Set<ShardId> donors = new HashSet<>();
     final Set<ShardId> recipients = new HashSet<>();
     private final Map<ShardId, Long> totalBytes = new HashMap<>();

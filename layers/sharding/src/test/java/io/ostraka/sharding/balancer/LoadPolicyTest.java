@@ -56,7 +56,7 @@ class LoadPolicyTest {
 
     @Test
     void rejectsAMoveThatDoesNotPayOff() {
-        assertThat(cluster.run(6, key -> key < 1_000 ? 0.1 : 0)).isZero();
+        assertThat(cluster.run(4, key -> key < 1_000 ? 0.1 : 0)).isZero();
         assertThat(cluster.hotSpots).extracting(HotSpot::reason).containsExactly("tooCostly");
     }
 

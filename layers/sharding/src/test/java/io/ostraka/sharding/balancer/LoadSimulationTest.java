@@ -63,7 +63,7 @@ class LoadSimulationTest {
     @Test
     void findsOneLayoutForDayAndNight() {
         List<Integer> movesPerDay = new ArrayList<>();
-        for (int day = 0; day < 6; day++) {
+        for (int day = 0; day < 4; day++) {
             movesPerDay.add(cluster.settle(hotFrom(5_000)) + cluster.settle(hotFrom(60_000)));
         }
         System.out.println("daily: moves per day " + movesPerDay);

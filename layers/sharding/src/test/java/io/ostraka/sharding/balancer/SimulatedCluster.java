@@ -19,6 +19,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -37,6 +38,8 @@ final class SimulatedCluster {
     static final int KEYS_PER_SHARD = 1_000;
     private static final int KEYS_PER_CHUNK = 100;
     private static final int SAMPLES_PER_PERIOD = 330;
+    private static final long STEP_MILLIS = 15_000;
+    private static final long KEY_BYTES = 1 << 20;
     private static final ShardKey KEY = ShardKey.parse(BsonDocument.parse("{k: 1}"));
     private static final UUID COLLECTION = new UUID(1, 1);
 
@@ -46,7 +49,7 @@ final class SimulatedCluster {
     final Map<ShardId, Double> unshardedRates = new HashMap<>();
     final int keys;
     List<HotSpot> hotSpots = List.of();
-    long keyBytes = 1 << 20;
+
     int coolingSteps = Integer.MAX_VALUE;
     RoutingTable table;
 
@@ -158,8 +161,10 @@ final class SimulatedCluster {
         List<ClusterLoad.Sample> samples = new ArrayList<>();
         samples.add(new ClusterLoad.Sample(
                 shard, new UUID(0, 0), new byte[0], bounds[0], 0, unshardedRates.getOrDefault(shard, 0.0)));
-        for (int i = 0; total > 0 && i < SAMPLES_PER_PERIOD; i++) {
-            int found = Arrays.binarySearch(cumulative, random.nextDouble(total));
+        for (double draw : total > 0
+                ? random.doubles(SAMPLES_PER_PERIOD, 0, total).sorted().toArray()
+                : new double[0]) {
+            int found = Arrays.binarySearch(cumulative, draw);
             int key = owned[found < 0 ? -found - 1 : found];
             samples.add(new ClusterLoad.Sample(
                     shard, COLLECTION, encoded[key], bounds[key], 0, measured / SAMPLES_PER_PERIOD));
@@ -180,22 +185,21 @@ final class SimulatedCluster {
         Map<ShardId, Long> bytes = new HashMap<>();
         table.chunks()
                 .forEach(chunk ->
-                        bytes.merge(chunk.owner(), keysIn(chunk.range()).count() * keyBytes, Long::sum));
+                        bytes.merge(chunk.owner(), keysIn(chunk.range()).count() * KEY_BYTES, Long::sum));
         ClusterState state = new ClusterState(
                 shards,
-                List.of(new ClusterState.Collection(table, bytes, 128 * keyBytes, true, true, Set.of(), zones)));
+                List.of(new ClusterState.Collection(table, bytes, 128 * KEY_BYTES, true, true, Set.of(), zones)));
         ClusterLoad load = new ClusterLoad(
                 samples,
                 Set.of(COLLECTION),
                 Set.of(),
                 true,
-                history.relieving(),
-                history.coldSince(++step - coolingSteps),
-                (_, part) -> keysIn(part.range()).count() * keyBytes);
+                history.history((++step - coolingSteps) * STEP_MILLIS, Set.of(COLLECTION)),
+                (_, part) -> OptionalLong.of(keysIn(part.range()).count() * KEY_BYTES));
         BalancerPolicy.Plan plan = BalancerPolicy.plan(state, load);
         assertThat(plan.moves().stream().map(BalancerPolicy.Move::from)).doesNotHaveDuplicates();
         assertThat(plan.moves().stream().map(BalancerPolicy.Move::to)).doesNotHaveDuplicates();
-        history.record(state, load, plan.moves(), step);
+        history.record(state, load, plan, plan.moves(), step * STEP_MILLIS);
         for (BalancerPolicy.Move move : plan.moves()) {
             state = state.after(move);
         }

@@ -160,7 +160,7 @@ public final class Balancer implements AutoCloseable {
         boolean defragments = defragmenter.step(moves);
         if (wanted.isEmpty()) {
             plan.hotSpots().forEach(decisions::found);
-            loads.record(state, load, List.of());
+            loads.record(state, load, plan, List.of());
             return moveDatabase() || defragments;
         }
         List<Begun> begun = new ArrayList<>();
@@ -187,7 +187,7 @@ public final class Balancer implements AutoCloseable {
                 error = outcome.reason();
             }
         }
-        loads.record(state, load, moved.stream().map(Begun::move).toList());
+        loads.record(state, load, plan, moved.stream().map(Begun::move).toList());
         moved.forEach(each -> decisions.moved(each.move, each.bounds));
         note((services.clock().nanos() - started) / 1_000_000, wanted.size(), moved.size(), error);
         return !moved.isEmpty();

@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import org.bson.BsonDocument;
@@ -29,12 +30,9 @@ import org.jspecify.annotations.NullMarked;
 public final class LoadInputs {
     private static final long SIZE_TIMEOUT_MILLIS = 30_000;
 
-    /** The size assumed for a range that could not be measured, at which no move pays off. */
-    private static final long UNKNOWN_BYTES = 1L << 50;
-
     private final ConfigServices services;
     private final LoadCollector collector;
-    private final LoadMoves history = new LoadMoves();
+    private final LoadMoves moves = new LoadMoves();
 
     public LoadInputs(ConfigServices services, LoadCollector collector) {
         this.services = services;
@@ -50,7 +48,7 @@ public final class LoadInputs {
                     && (assumed.contains(row.uuid()) || services.settings().balancesByLoad(row))) {
                 balanced.add(row.uuid());
             }
-            if (row.mayMerge()) {
+            if (row.mayMerge() && services.settings().automerge()) {
                 merged.add(row.uuid());
             }
         }
@@ -63,19 +61,12 @@ public final class LoadInputs {
                 balanced,
                 snapshot.unsampled(),
                 services.settings().autosplit(),
-                history.relieving(),
-                history
-                        .coldSince(
-                                nowMillis() - services.settings().loadCooling().toMillis())
-                        .stream()
-                        .filter(range -> merged.contains(range.collection())
-                                && services.settings().automerge())
-                        .toList(),
+                moves.history(nowMillis() - services.settings().loadCooling().toMillis(), merged),
                 (collection, part) -> measure(collection, part, snapshot.samples()));
     }
 
-    void record(ClusterState state, ClusterLoad load, List<BalancerPolicy.Move> committed) {
-        history.record(state, load, committed, nowMillis());
+    void record(ClusterState state, ClusterLoad load, BalancerPolicy.Plan plan, List<BalancerPolicy.Move> committed) {
+        moves.record(state, load, plan, committed, nowMillis());
     }
 
     private long nowMillis() {
@@ -105,11 +96,11 @@ public final class LoadInputs {
         return bounds;
     }
 
-    private long measure(ClusterState.Collection collection, ChunkPart part, List<ClusterLoad.Sample> samples) {
+    private OptionalLong measure(ClusterState.Collection collection, ChunkPart part, List<ClusterLoad.Sample> samples) {
         try {
             var request = new ChunkSizesRequest(
                     collection.table().namespace(), List.of(bounds(collection, part.range(), samples)));
-            return services.shards()
+            return OptionalLong.of(services.shards()
                     .call(
                             chunk(collection, part.range()).shard(),
                             request.toBson(),
@@ -117,10 +108,10 @@ public final class LoadInputs {
                     .getArray("bytes")
                     .getFirst()
                     .asInt64()
-                    .getValue();
+                    .getValue());
         } catch (CommandException error) {
             // Drains and other collections must not wait for this range.
-            return UNKNOWN_BYTES;
+            return OptionalLong.empty();
         }
     }
 }
