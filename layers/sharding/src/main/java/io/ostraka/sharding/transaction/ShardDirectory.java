@@ -47,7 +47,8 @@ final class ShardDirectory {
         try {
             return target.run("admin", command, Map.of(), RetryPolicy.IDEMPOTENT, operation);
         } catch (CommandException error) {
-            if (error.code().kind() == ErrorCode.Kind.FAILOVER) {
+            // A silent former address outlasts the deadline of a recovery attempt.
+            if (error.code().kind() == ErrorCode.Kind.FAILOVER || RetryPolicy.mayHideFailover(error)) {
                 suspect.set(true);
             }
             throw error;

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.MongoException;
 import com.mongodb.WriteConcern;
+import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.recovery.LocalMembers.Node;
@@ -15,10 +16,13 @@ import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.InProcess;
+import io.ostraka.command.transaction.CommitRequests;
 import io.ostraka.core.file.Directories;
 import io.ostraka.server.process.MemberProcess.Kind;
 import io.ostraka.server.process.RouterProcess;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -321,5 +325,50 @@ class ClusterIdentityTest {
                 MongoClient other = MongoClients.create("mongodb://" + misnamed.address())) {
             assertThat(data(other).countDocuments()).isEqualTo(100);
         }
+    }
+
+    @Test
+    @Tag("long")
+    void aPreparedTransactionFindsAMovedCoordinatorWhoseOldAddressIsSilent() throws IOException {
+        start(1, 1);
+        Node coordinator = shard.getFirst();
+        Node participant = addShard("other");
+        new Admin(client).run("{enableSharding: 'e', primaryShard: 'other'}");
+        client.getDatabase("e").createCollection("c");
+        // The participant coordinates this transaction, and so caches the other shard's address.
+        insertInTransaction("e", "d");
+        failCommand(participant, CommitRequests.DecisionRequest.NAME);
+        failCommand(coordinator, CommitRequests.OutcomeRequest.NAME);
+        assertThatThrownBy(() -> insertInTransaction("d", "e")).isInstanceOf(MongoException.class);
+        Supplier<Long> prepared = () -> participant
+                .admin()
+                .run("{serverStatus: 1}")
+                .getEmbedded(List.of("transactions", "currentPrepared"), Long.class);
+        assertThat(prepared.get()).isOne();
+
+        int oldPort = coordinator.process().port();
+        coordinator.close();
+        try (ServerSocket _ = new ServerSocket(oldPort, 50, InetAddress.getLoopbackAddress())) {
+            Node moved = members.start(Kind.SHARD, coordinator.directory());
+            addShard(moved, "");
+            Awaiting.await(() -> prepared.get() == 0);
+        }
+        assertThat(client.getDatabase("e").getCollection("c").countDocuments()).isEqualTo(2);
+    }
+
+    private void insertInTransaction(String... databases) {
+        try (ClientSession session = client.startSession()) {
+            session.startTransaction();
+            for (String database : databases) {
+                client.getDatabase(database).getCollection("c").insertOne(session, new Document());
+            }
+            session.commitTransaction();
+        }
+    }
+
+    private static void failCommand(Node node, String command) {
+        node.admin()
+                .run("{configureFailPoint: 'failCommand', mode: 'alwaysOn', data: {failCommands: ['" + command
+                        + "'], failInternalCommands: true, errorCode: 96}}");
     }
 }
