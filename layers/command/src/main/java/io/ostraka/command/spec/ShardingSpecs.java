@@ -107,6 +107,10 @@ public final class ShardingSpecs {
             CommandSpec.of("removeShard", admin("removeShard", WRITE), "removeshard");
     public static final CommandSpec<Fields> REMOVE_SHARD_FROM_ZONE =
             CommandSpec.of("removeShardFromZone", admin("enableSharding", WRITE), "removeshardfromzone");
+    public static final CommandSpec<Fields> FINALIZE_RESHARD_COLLECTION = CommandSpec.of(
+            "finalizeReshardCollection", admin("reshardCollection", WRITE).on(Scope.NAMED_COLLECTION));
+    public static final CommandSpec<Fields> REVERT_RESHARD_COLLECTION = CommandSpec.of(
+            "revertReshardCollection", admin("reshardCollection", WRITE).on(Scope.NAMED_COLLECTION));
     public static final CommandSpec<Fields> RESHARD_COLLECTION = CommandSpec.of(
             "reshardCollection", admin("reshardCollection", WRITE).on(Scope.NAMED_COLLECTION), "reshardcollection");
     public static final CommandSpec<Fields> SET_ALLOW_MIGRATIONS = CommandSpec.of(

@@ -2,6 +2,7 @@ package io.ostraka.core.placement;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
@@ -23,9 +24,23 @@ import org.bson.BsonValue;
  * @param owned the keys owned
  * @param blocked keys that writers must wait for
  * @param committing keys whose owner is being decided
+ * @param retainedKey the shard key that a resharding can still revert to, which every document must also fit
  */
 public record Ownership(
-        ShardKey key, PlacementVersion version, KeyRanges owned, KeyRanges blocked, KeyRanges committing) {
+        ShardKey key,
+        PlacementVersion version,
+        KeyRanges owned,
+        KeyRanges blocked,
+        KeyRanges committing,
+        Optional<ShardKey> retainedKey) {
+
+    public Ownership(ShardKey key, PlacementVersion version, KeyRanges owned, KeyRanges blocked, KeyRanges committing) {
+        this(key, version, owned, blocked, committing, Optional.empty());
+    }
+
+    public Ownership withRetainedKey(Optional<ShardKey> retained) {
+        return new Ownership(key, version, owned, blocked, committing, retained);
+    }
 
     /** An ownership with nothing blocked. */
     public static Ownership of(ShardKey key, PlacementVersion version, KeyRanges owned) {
@@ -42,22 +57,22 @@ public record Ownership(
 
     /** This with a range whose writers must wait. */
     public Ownership block(KeyRange range) {
-        return new Ownership(key, version, owned, blocked.plus(range), committing);
+        return new Ownership(key, version, owned, blocked.plus(range), committing, retainedKey);
     }
 
     /** This with a range whose writers and readers must wait. */
     public Ownership commit(KeyRange range) {
-        return new Ownership(key, version, owned, blocked.plus(range), committing.plus(range));
+        return new Ownership(key, version, owned, blocked.plus(range), committing.plus(range), retainedKey);
     }
 
     /** This with a range nobody need wait for any more. */
     public Ownership release(KeyRange range) {
-        return new Ownership(key, version, owned, blocked.minus(range), committing.minus(range));
+        return new Ownership(key, version, owned, blocked.minus(range), committing.minus(range), retainedKey);
     }
 
     /** What the config servers said, with the blocks of this. */
     public Ownership refreshed(ShardKey newKey, PlacementVersion newVersion, KeyRanges newOwned) {
-        return new Ownership(newKey, newVersion, newOwned, blocked, committing);
+        return new Ownership(newKey, newVersion, newOwned, blocked, committing, retainedKey);
     }
 
     /** A block of a collection that is about to be sharded: it belongs to no generation. */
@@ -67,13 +82,15 @@ public record Ownership(
 
     /** For storing, the key as {@link ShardKey#toBson} has it: {@code {key, epoch, timestamp, version, owned, blocked, committing}}, ranges as pairs of KeyStrings. */
     public BsonDocument toBson() {
-        return new BsonDocument("key", key.toBson())
+        BsonDocument stored = new BsonDocument("key", key.toBson())
                 .append("epoch", new BsonObjectId(version.generation().epoch()))
                 .append("timestamp", version.generation().timestamp())
                 .append("version", new BsonInt64(version.asLong()))
                 .append("owned", ranges(owned))
                 .append("blocked", ranges(blocked))
                 .append("committing", ranges(committing));
+        retainedKey.ifPresent(retained -> stored.append("retainedKey", retained.toBson()));
+        return stored;
     }
 
     /** Reads {@link #toBson}. */
@@ -85,7 +102,8 @@ public record Ownership(
                 PlacementVersion.of(generation, stored.getInt64("version").getValue()),
                 ranges(stored.getArray("owned")),
                 ranges(stored.getArray("blocked")),
-                ranges(stored.getArray("committing")));
+                ranges(stored.getArray("committing")),
+                Optional.ofNullable(stored.getDocument("retainedKey", null)).map(ShardKey::of));
     }
 
     private static BsonArray ranges(KeyRanges ranges) {

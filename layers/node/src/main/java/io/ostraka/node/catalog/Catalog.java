@@ -55,6 +55,8 @@ public final class Catalog {
             }
             case CatalogChange.Drop(var ident) -> next.remove(ident);
             case CatalogChange.Rename(var ident, var to) -> next.computeIfPresent(ident, (_, entry) -> entry.with(to));
+            case CatalogChange.SetUuid(var ident, var uuid) ->
+                next.computeIfPresent(ident, (_, entry) -> entry.withUuid(uuid));
             case CatalogChange.SetOptions(var ident, var options) ->
                 next.computeIfPresent(ident, (_, entry) -> entry.withOptions(options));
             case CatalogChange.SetPreImages(var ident, var on) ->

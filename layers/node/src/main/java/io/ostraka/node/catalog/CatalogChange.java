@@ -3,6 +3,8 @@ package io.ostraka.node.catalog;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import java.util.Optional;
+import java.util.UUID;
+import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -25,6 +27,9 @@ public sealed interface CatalogChange {
     record Drop(int ident) implements CatalogChange {}
 
     record Rename(int ident, Namespace to) implements CatalogChange {}
+
+    /** Makes the stored documents those of another collection. Requires data format 6. */
+    record SetUuid(int ident, UUID uuid) implements CatalogChange {}
 
     record SetOptions(int ident, BsonDocument options) implements CatalogChange {}
 
@@ -49,6 +54,7 @@ public sealed interface CatalogChange {
             case Create(var entry) -> named("create", entry.ident()).append("entry", entry.toBson());
             case Drop(var ident) -> named("drop", ident);
             case Rename(var ident, var to) -> named("rename", ident).append("to", new BsonString(to.toString()));
+            case SetUuid(var ident, var uuid) -> named("uuid", ident).append("uuid", new BsonBinary(uuid));
             case SetOptions(var ident, var options) -> named("options", ident).append("options", options);
             case SetPreImages(var ident, var on) -> named("preImages", ident).append("on", BsonBoolean.valueOf(on));
             case SetOwnership(var ident, var ownership) -> {
@@ -79,6 +85,7 @@ public sealed interface CatalogChange {
             case "drop" -> new Drop(ident);
             case "rename" ->
                 new Rename(ident, Namespace.parse(stored.getString("to").getValue()));
+            case "uuid" -> new SetUuid(ident, stored.getBinary("uuid").asUuid());
             case "options" -> new SetOptions(ident, stored.getDocument("options"));
             case "preImages" -> new SetPreImages(ident, stored.getBoolean("on").getValue());
             case "ownership" ->

@@ -146,6 +146,10 @@ public record CollectionEntry(
         return new CollectionEntry(ident, next, uuid, options, preImages, indexes, ownership);
     }
 
+    CollectionEntry withUuid(UUID next) {
+        return new CollectionEntry(ident, namespace, next, options, preImages, indexes, ownership);
+    }
+
     CollectionEntry withOptions(BsonDocument next) {
         return new CollectionEntry(ident, namespace, uuid, next, preImages, indexes, ownership);
     }

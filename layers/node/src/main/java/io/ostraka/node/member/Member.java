@@ -33,7 +33,6 @@ import io.ostraka.node.local.Oplog;
 import io.ostraka.node.local.Profiles;
 import io.ostraka.node.migration.MigrationWriter;
 import io.ostraka.node.migration.OrphanDeleter;
-import io.ostraka.node.migration.ReshardWriter;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.set.DamagedMember;
@@ -567,11 +566,6 @@ public final class Member implements AutoCloseable {
 
     public OrphanDeleter orphanDeleter() {
         return new OrphanDeleter(parts);
-    }
-
-    /** Writes what one donor of a resharding sends; see {@link ReshardWriter}. */
-    public ReshardWriter copies(ReshardWriter.Stream stream) {
-        return new ReshardWriter(parts, stream);
     }
 
     /**

@@ -36,7 +36,6 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -46,14 +45,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class MigrationWriter {
-    /** A change received from a donor. */
-    public sealed interface Moved {
-        /** Inserts or replaces a document. */
-        record Put(RawDocument document) implements Moved {}
-
-        /** Deletes the documents with this {@code _id} in the migrating range. */
-        record Delete(BsonValue id) implements Moved {}
-    }
 
     /** A document that is upserted by {@code _id} in the same proposal. */
     public record Alongside(Namespace namespace, RawDocument document) {}
@@ -89,7 +80,7 @@ public final class MigrationWriter {
      *
      * @param alongside progress documents, stored only if all changes fit; their collections must have no concurrent writer
      */
-    public Applied apply(Target target, List<Moved> changes, List<Alongside> alongside, Operation operation) {
+    public Applied apply(Target target, List<CopiedChange> changes, List<Alongside> alongside, Operation operation) {
         TreeSet<Namespace> excluded = new TreeSet<>();
         for (Alongside each : alongside) {
             if (parts.views().catalog().find(each.namespace()).isEmpty()) {
@@ -141,7 +132,7 @@ public final class MigrationWriter {
      * @return empty if an earlier batch contains an {@code _id} of this one, or it needs several proposals; nothing was proposed
      */
     public Optional<Pending> submit(
-            Target target, List<Moved> changes, List<Pending> earlier, Runnable awaitTurn, Operation operation) {
+            Target target, List<CopiedChange> changes, List<Pending> earlier, Runnable awaitTurn, Operation operation) {
         parts.proposer().checkDisk();
         Term term = parts.terms().current();
         LockSet locks = term.locks().begin().collection(target.namespace(), false, operation);
@@ -170,17 +161,17 @@ public final class MigrationWriter {
         }
     }
 
-    private Incoming evaluate(Term term, View view, Target target, List<Moved> changes) {
+    private Incoming evaluate(Term term, View view, Target target, List<CopiedChange> changes) {
         Incoming incoming = new Incoming(term, view, target);
         try (KeyLookup _ = incoming.equalIds) {
             incoming.announce(changes);
             incoming.changes.expect(changes.stream()
                     .mapToInt(change -> ENCODED_BYTES
-                            + (change instanceof Moved.Put(var document)
+                            + (change instanceof CopiedChange.Put(var document)
                                     ? ProposalCodec.Draft.bufferedBytes(document)
                                     : 0))
                     .sum());
-            for (Moved change : changes) {
+            for (CopiedChange change : changes) {
                 incoming.take(change);
                 incoming.changes.encodeAhead();
                 if (incoming.keyBytes >= WriteLimits.PROPOSAL_KEY_BYTES) {
@@ -227,10 +218,10 @@ public final class MigrationWriter {
         }
 
         /** One seek replaces a seek per document where the {@code _id}s ascend with the shard key. */
-        void announce(List<Moved> batch) {
+        void announce(List<CopiedChange> batch) {
             List<KeyString> ids = new ArrayList<>();
-            for (Moved moved : batch) {
-                if (!(moved instanceof Moved.Put(var document))) {
+            for (CopiedChange moved : batch) {
+                if (!(moved instanceof CopiedChange.Put(var document))) {
                     return;
                 }
                 ids.addAll(parts.indexer().keys(target.idIndex(), document).keys());
@@ -247,11 +238,11 @@ public final class MigrationWriter {
             return keys;
         }
 
-        void take(Moved moved) {
+        void take(CopiedChange moved) {
             taken++;
             switch (moved) {
-                case Moved.Put(var document) -> put(document);
-                case Moved.Delete(var value) -> {
+                case CopiedChange.Put(var document) -> put(document);
+                case CopiedChange.Delete(var value) -> {
                     RawDocument named = new RawBuilder(64).put("_id", value).build();
                     delete(parts.indexer()
                             .keys(target.idIndex(), named)

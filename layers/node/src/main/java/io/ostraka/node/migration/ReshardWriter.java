@@ -7,6 +7,7 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.lock.LockSet;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.NullMarked;
  * Writes one resharding donor's documents into the recipient's temporary collection, without ownership or uniqueness
  * checks. A RecordId modulo the donor count identifies the donor, so equal {@code _id}s of two donors never collide
  * and no record mapping is stored. A donor sends no oplog entries for an {@code _id} that several of its documents
- * share. Not thread-safe.
+ * share. A retained layout has its own RecordIds, so there the current shard key identifies the donor. Not thread-safe.
  */
 @NullMarked
 public final class ReshardWriter {
@@ -40,23 +42,16 @@ public final class ReshardWriter {
      * One donor's stream.
      *
      * @param target the existing temporary collection, which only donor streams write
-     * @param progress the internal collection that holds this stream's progress
+     * @param progress the internal collection that holds this stream's progress, unless it need not resume
      * @param place the donor's zero-based index
      * @param donors the number of donors
+     * @param donorRanges what the donor owns, if the target is a retained layout
      */
-    public record Stream(Namespace target, Namespace progress, int place, int donors) {
+    public record Stream(
+            Namespace target, Optional<Namespace> progress, int place, int donors, Optional<Ownership> donorRanges) {
         public Stream {
             Check.that(place >= 0 && place < donors, "a donor's place is among the donors");
         }
-    }
-
-    /** A change received from the donor. */
-    public sealed interface Copied {
-        /** Inserts or replaces a document. */
-        record Put(RawDocument document) implements Copied {}
-
-        /** Removes a document that was deleted or now belongs to another recipient. */
-        record Gone(BsonValue id) implements Copied {}
     }
 
     /**
@@ -84,24 +79,28 @@ public final class ReshardWriter {
     }
 
     /** Applies the donor's changes in order and stores the progress document, in one proposal. */
-    public Written apply(List<Copied> changes, RawDocument progress, Operation operation) {
+    public Written apply(List<CopiedChange> changes, RawDocument progress, Operation operation) {
         return write(batch -> changes.forEach(batch::take), progress, operation);
     }
 
     private Written write(Consumer<Batch> evaluation, RawDocument progress, Operation operation) {
-        if (parts.views().catalog().find(stream.progress).isEmpty()) {
-            var _ = new CollectionWriter(parts).createImplicitly(stream.progress, operation);
-        }
+        stream.progress
+                .filter(name -> parts.views().catalog().find(name).isEmpty())
+                .ifPresent(name -> {
+                    var _ = new CollectionWriter(parts).createImplicitly(name, operation);
+                });
         parts.proposer().checkDisk();
         Term term = parts.terms().current();
-        LockSet locks = term.locks().begin().collections(List.of(stream.target), List.of(stream.progress), operation);
+        LockSet locks = term.locks()
+                .begin()
+                .collections(List.of(stream.target), stream.progress.stream().toList(), operation);
         boolean proposed = false;
         try (View view = parts.views().open()) {
-            Batch batch = new Batch(view, term.unsortedSeries());
+            Batch batch = new Batch(view, term);
             try (KeyLookup _ = batch.equalIds) {
                 evaluation.accept(batch);
             }
-            batch.store(term, progress);
+            stream.progress.ifPresent(name -> batch.store(name, progress));
             proposed = true;
             parts.proposer().propose(locks, batch.changes, operation);
             return new Written(batch.inserted, batch.updated, batch.deleted, batch.shared);
@@ -147,6 +146,7 @@ public final class ReshardWriter {
     /** The state of one batch. */
     private final class Batch {
         private final View view;
+        private final Term term;
         private final CollectionEntry target;
         private final ChangeList changes = parts.unseenWrites().changes();
         private final Map<KeyString, List<RecordId>> here = new HashMap<>();
@@ -158,18 +158,19 @@ public final class ReshardWriter {
         private int updated;
         private int deleted;
 
-        Batch(View view, UnsortedSeries unsorted) {
-            this.unsorted = unsorted;
+        Batch(View view, Term term) {
+            this.term = term;
+            this.unsorted = term.unsortedSeries();
             this.view = view;
             this.target = view.catalog().get(stream.target);
             equalIds = view.lookup(target.idIndex());
         }
 
-        void take(Copied copied) {
+        void take(CopiedChange copied) {
             WriteLimits.checkKeyBytes(changes.bytes());
             switch (copied) {
-                case Copied.Put(var document) -> put(document);
-                case Copied.Gone(var id) -> gone(id);
+                case CopiedChange.Put(var document) -> put(document);
+                case CopiedChange.Delete(var id) -> gone(id);
             }
         }
 
@@ -190,7 +191,7 @@ public final class ReshardWriter {
             KeyString id = keys.getFirst().keys().iterator().next();
             List<RecordId> had = here.computeIfAbsent(id, _ -> find(id, document.get("_id")));
             if (had.isEmpty()) {
-                RecordId fresh = next(view, target);
+                RecordId fresh = stream.donorRanges.isPresent() ? term.nextRecord(target) : next(view, target);
                 changes.copy(target, fresh, document, keys);
                 had.add(fresh);
                 now.put(fresh, document);
@@ -221,7 +222,7 @@ public final class ReshardWriter {
             List<RecordId> mine = new ArrayList<>(1);
             for (boolean on = equalIds.first(id.bytes()); on; on = equalIds.next()) {
                 RecordId record = equalIds.record();
-                if (record.number() % stream.donors == stream.place) {
+                if (isFromDonor(record)) {
                     mine.add(record);
                 } else {
                     shared.add(value);
@@ -230,8 +231,14 @@ public final class ReshardWriter {
             return mine;
         }
 
-        void store(Term term, RawDocument progress) {
-            CollectionEntry collection = view.catalog().get(stream.progress);
+        private boolean isFromDonor(RecordId record) {
+            return stream.donorRanges
+                    .map(donor -> donor.owns(donor.key().keyOf(present(record))))
+                    .orElseGet(() -> record.number() % stream.donors == stream.place);
+        }
+
+        void store(Namespace name, RawDocument progress) {
+            CollectionEntry collection = view.catalog().get(name);
             List<DocumentKeys> keys = parts.indexer().keys(collection, progress);
             try (Rows rows = view.records(collection)) {
                 if (rows.first()) {

@@ -215,12 +215,17 @@ public final class AtomicWrite {
             changes.disown(owned(namespace), documents);
         }
 
-        /**
-         * Gives a collection the name of another one, which goes if it is there, and this shard's part of its documents:
-         * all of those that are here. Both names must be among the collections of this write.
-         */
-        public void replace(Namespace target, Namespace by, Ownership ownership) {
-            drop(target);
+        /** Turns a collection into a resharding copy, of which this shard owns no document. Both names must be locked. */
+        public void demote(Namespace namespace, Namespace copy, UUID uuid, Ownership ownership) {
+            CollectionEntry source = owned(namespace);
+            changes.catalog(new CatalogChange.Rename(source.ident(), copy));
+            changes.catalog(new CatalogChange.SetUuid(source.ident(), uuid));
+            changes.catalog(new CatalogChange.SetOwnership(source.ident(), Optional.of(ownership)));
+            changes.disown(source, view.totals(source).ownedSum());
+        }
+
+        /** Gives a resharding copy a name that is free by now, and owns all its documents. Both names must be locked. */
+        public void promote(Namespace target, Namespace by, Ownership ownership) {
             CollectionEntry source = owned(by);
             Totals totals = view.totals(source);
             changes.catalog(new CatalogChange.Rename(source.ident(), target));

@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Ownership;
+import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import java.util.Optional;
 
@@ -64,7 +65,22 @@ public enum DocumentOwnership {
 
     /** @throws io.ostraka.core.error.CommandException 61 ShardKeyNotFound where it has none */
     public static Optional<byte[]> shardKey(CollectionEntry collection, RawDocument document) {
-        return collection.ownership().map(ownership -> ownership.key().keyOf(document));
+        return collection.ownership().map(ownership -> {
+            byte[] key = ownership.key().keyOf(document);
+            ownership.retainedKey().ifPresent(retained -> checkFits(collection, retained, document));
+            return key;
+        });
+    }
+
+    private static void checkFits(CollectionEntry collection, ShardKey retained, RawDocument document) {
+        try {
+            var _ = retained.keyOf(document);
+        } catch (CommandException e) {
+            throw e.code()
+                    .because(
+                            "The resharding of '%s' is still reversible, and its previous shard key cannot hold this document. %s. Change the document, or run finalizeReshardCollection.",
+                            collection.namespace(), e.getMessage());
+        }
     }
 
     /** The error that makes a router repeat an update or upsert in a transaction across shards. */

@@ -23,8 +23,8 @@ import io.ostraka.node.apply.Totals;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.command.maintenance.Validation;
+import io.ostraka.node.migration.CopiedChange;
 import io.ostraka.node.migration.MigrationWriter;
-import io.ostraka.node.migration.MigrationWriter.Moved;
 import io.ostraka.node.session.StatementRecorder;
 import io.ostraka.node.view.KeyWalk;
 import io.ostraka.node.view.Selection;
@@ -159,9 +159,10 @@ class OwnershipTest {
     @Test
     void aDocumentOfAPendingBatchIsNotProposedAgain() {
         MigrationWriter mover = test.member().mover();
-        List<Moved> batch = List.of(new Moved.Put(document("{_id: 2, x: 150}")));
+        List<CopiedChange> batch = List.of(new CopiedChange.Put(document("{_id: 2, x: 150}")));
         List<MigrationWriter.Pending> pending = new ArrayList<>();
-        for (List<Moved> each : List.of(batch, List.<Moved>of(new Moved.Put(document("{_id: 3, x: 151}"))))) {
+        for (List<CopiedChange> each :
+                List.of(batch, List.<CopiedChange>of(new CopiedChange.Put(document("{_id: 3, x: 151}"))))) {
             pending.add(mover.submit(into(100, 200), each, pending, () -> {}, test.operation())
                     .orElseThrow());
         }
@@ -184,7 +185,7 @@ class OwnershipTest {
                         .mover()
                         .apply(
                                 before,
-                                List.of(new Moved.Put(document("{_id: 2, x: 150}"))),
+                                List.of(new CopiedChange.Put(document("{_id: 2, x: 150}"))),
                                 List.of(),
                                 test.operation()))
                 .isInstanceOfSatisfying(
@@ -196,10 +197,10 @@ class OwnershipTest {
     void aRangeIsReceivedWithItsDocumentsFollowingTheDonor() {
         test.insert(USERS, "{_id: 1, x: 5}");
         MigrationWriter mover = test.member().mover();
-        List<Moved> page = List.of(
-                new Moved.Put(document("{_id: 1, x: 150, from: 'donor'}")),
-                new Moved.Put(document("{_id: 2, x: 151}")),
-                new Moved.Put(document("{_id: 3, x: 152}")));
+        List<CopiedChange> page = List.of(
+                new CopiedChange.Put(document("{_id: 1, x: 150, from: 'donor'}")),
+                new CopiedChange.Put(document("{_id: 2, x: 151}")),
+                new CopiedChange.Put(document("{_id: 3, x: 152}")));
         DocumentSum first = mover.apply(
                         into(100, 200),
                         page,
@@ -213,12 +214,12 @@ class OwnershipTest {
         DocumentSum tail = mover.apply(
                         into(100, 200),
                         List.of(
-                                new Moved.Put(document("{_id: 2, x: 151, changed: true}")),
-                                new Moved.Delete(new BsonInt32(3)),
-                                new Moved.Delete(new BsonInt32(99)),
-                                new Moved.Put(document("{_id: 4, x: 153}")),
-                                new Moved.Delete(new BsonInt32(4)),
-                                new Moved.Put(document("{_id: 4, x: 154}"))),
+                                new CopiedChange.Put(document("{_id: 2, x: 151, changed: true}")),
+                                new CopiedChange.Delete(new BsonInt32(3)),
+                                new CopiedChange.Delete(new BsonInt32(99)),
+                                new CopiedChange.Put(document("{_id: 4, x: 153}")),
+                                new CopiedChange.Delete(new BsonInt32(4)),
+                                new CopiedChange.Put(document("{_id: 4, x: 154}"))),
                         List.of(),
                         test.operation())
                 .grown();
@@ -226,7 +227,7 @@ class OwnershipTest {
         // The same rows again, as a new leader of the donor may send them.
         assertThat(mover.apply(
                                 into(100, 200),
-                                List.of(new Moved.Put(document("{_id: 4, x: 154}"))),
+                                List.of(new CopiedChange.Put(document("{_id: 4, x: 154}"))),
                                 List.of(),
                                 test.operation())
                         .grown()
@@ -248,19 +249,19 @@ class OwnershipTest {
     @Test
     void documentsOfOneIdAreReceivedEachByItsShardKey() {
         MigrationWriter mover = test.member().mover();
-        List<Moved> page = List.of(
-                new Moved.Put(document("{_id: 1, x: 150}")),
-                new Moved.Put(document("{_id: 1, x: 151}")),
-                new Moved.Put(document("{_id: 2, x: 152}")),
-                new Moved.Put(document("{_id: 2, x: 153}")));
+        List<CopiedChange> page = List.of(
+                new CopiedChange.Put(document("{_id: 1, x: 150}")),
+                new CopiedChange.Put(document("{_id: 1, x: 151}")),
+                new CopiedChange.Put(document("{_id: 2, x: 152}")),
+                new CopiedChange.Put(document("{_id: 2, x: 153}")));
         DocumentSum first =
                 mover.apply(into(100, 200), page, List.of(), test.operation()).grown();
         DocumentSum tail = mover.apply(
                         into(100, 200),
                         List.of(
-                                new Moved.Put(document("{_id: 1, x: 151, changed: true}")),
-                                new Moved.Delete(new BsonInt32(2)),
-                                new Moved.Put(document("{_id: 2, x: 153}"))),
+                                new CopiedChange.Put(document("{_id: 1, x: 151, changed: true}")),
+                                new CopiedChange.Delete(new BsonInt32(2)),
+                                new CopiedChange.Put(document("{_id: 2, x: 153}"))),
                         List.of(),
                         test.operation())
                 .grown();

@@ -51,6 +51,8 @@ public final class ClusterCommands {
                 new ForwardedCommand(services, ShardingSpecs.REMOVE_SHARD, Target.OTHER, true),
                 new ForwardedCommand(services, ShardingSpecs.REMOVE_SHARD_FROM_ZONE, Target.OTHER, true),
                 new ForwardedCommand(services, ShardingSpecs.RESHARD_COLLECTION, Target.COLLECTION, true),
+                new ForwardedCommand(services, ShardingSpecs.FINALIZE_RESHARD_COLLECTION, Target.COLLECTION, true),
+                new ForwardedCommand(services, ShardingSpecs.REVERT_RESHARD_COLLECTION, Target.COLLECTION, true),
                 new ForwardedCommand(services, ShardingSpecs.SET_ALLOW_MIGRATIONS, Target.CHUNKS, true),
                 new ForwardedCommand(services, ShardingSpecs.SET_SHARD_KEY, Target.COLLECTION, true),
                 new ForwardedCommand(services, ShardingSpecs.SHARD_COLLECTION, Target.COLLECTION, true),

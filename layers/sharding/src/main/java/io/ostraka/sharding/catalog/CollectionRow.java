@@ -152,8 +152,9 @@ public record CollectionRow(
 
     /** The collection that a resharding has made. */
     CollectionRow resharded(ReshardPlan plan, long wallMillis) {
-        BsonDocument row =
-                inForm(new Form(plan.key(), false, !plan.splittable()), plan.newGeneration(), wallMillis).document;
+        BsonDocument row = inForm(
+                        new Form(plan.key(), plan.unique(), !plan.splittable()), plan.newGeneration(), wallMillis)
+                .document;
         row.put("uuid", new BsonBinary(plan.newUuid()));
         BsonArray formerly = new BsonArray(List.of(new BsonBinary(uuid)));
         formerly().stream().limit(FORMER_KEPT - 1).forEach(formerly::add);
@@ -161,6 +162,7 @@ public record CollectionRow(
         // Switches of users stay as they are.
         row.put("noBalance", document.getBoolean("noBalance", BsonBoolean.FALSE));
         row.remove("reshardingFields");
+        RetainedLayout.recordCommit(row, plan, wallMillis);
         return of(row);
     }
 

@@ -88,6 +88,7 @@ public final class MovePlans {
                     if (from.equals(to)) {
                         return Optional.empty();
                     }
+                    catalog.collection(namespace).ifPresent(row -> RetainedLayout.reject(row, "migrate chunks of"));
                     if (catalog.collection(namespace)
                             .filter(Reshardings::isMarked)
                             .isPresent()) {

@@ -3,13 +3,16 @@ package io.ostraka.sharding.catalog;
 import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.KeyRange;
+import io.ostraka.core.placement.KeyRanges;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
@@ -37,6 +40,8 @@ import org.bson.BsonValue;
  * @param simpleCollation whether the client knows that the order of a shard key is that of bytes
  * @param wallMillis when it was asked for
  * @param purpose what a client has asked for
+ * @param unique whether the new key is unique, which only a revert can restore
+ * @param reversal the way back, if the operation is reversible
  */
 public record ReshardPlan(
         UUID id,
@@ -50,7 +55,13 @@ public record ReshardPlan(
         List<BsonDocument> zones,
         boolean simpleCollation,
         long wallMillis,
-        Purpose purpose) {
+        Purpose purpose,
+        boolean unique,
+        Optional<Reversal> reversal) {
+
+    /** The resharding back to the current layout, and how long after the commit that layout is retained. */
+    public record Reversal(ReshardPlan plan, long seconds) {}
+
     /** What hidden collections of reshardings are called, before the UUID of the collection they will replace. */
     private static final String HIDDEN = "system.resharding.";
 
@@ -59,9 +70,11 @@ public record ReshardPlan(
         return namespace.collection().startsWith(HIDDEN);
     }
 
-    /** What a collection is copied for. All but the first leave one that is never split, which clients see as not sharded. */
+    /** What a collection is copied for. Moving and unsharding leave one that is never split, which clients see as not sharded. */
     public enum Purpose {
         RESHARD("reshardCollection"),
+        /** Keeps the previous layout up to date, and switches back to it on request. */
+        REVERT("revertReshardCollection"),
         MOVE("moveCollection"),
         UNSHARD("unshardCollection");
 
@@ -112,7 +125,7 @@ public record ReshardPlan(
      * @param service whose part of it the row is about
      */
     public BsonDocument shown(String service, long nowMillis) {
-        return new BsonDocument("desc", new BsonString(service + " " + id))
+        return new BsonDocument("desc", new BsonString((isRevert() ? "Reverse" : "") + service + " " + id))
                 .append("op", new BsonString("command"))
                 .append("ns", new BsonString(namespace.toString()))
                 .append("originatingCommand", command())
@@ -122,7 +135,52 @@ public record ReshardPlan(
 
     /** Whether the collection will be one whose chunks are split and balanced. */
     public boolean splittable() {
-        return purpose == Purpose.RESHARD;
+        return purpose == Purpose.RESHARD || isRevert();
+    }
+
+    public boolean isRevert() {
+        return purpose == Purpose.REVERT;
+    }
+
+    public ReshardPlan withReversal(Reversal next) {
+        return new ReshardPlan(
+                id,
+                namespace,
+                uuid,
+                generation,
+                key,
+                newUuid,
+                newGeneration,
+                parts,
+                zones,
+                simpleCollation,
+                wallMillis,
+                purpose,
+                unique,
+                Optional.of(next));
+    }
+
+    ReshardPlan withLayout(List<Part> chunks, List<BsonDocument> zoneRanges) {
+        return new ReshardPlan(
+                id,
+                namespace,
+                uuid,
+                generation,
+                key,
+                newUuid,
+                newGeneration,
+                chunks,
+                zoneRanges,
+                simpleCollation,
+                wallMillis,
+                purpose,
+                unique,
+                reversal);
+    }
+
+    /** Returns the ownership of the copy until it is committed. */
+    public Ownership ownershipOfCopy() {
+        return Ownership.of(key, versionBefore(), KeyRanges.NONE);
     }
 
     /** Where the documents are gathered, seen by nobody. */
@@ -143,7 +201,7 @@ public record ReshardPlan(
             chunks.add(new Chunk(range, part.shard, version(chunks.size())));
         }
         return RoutingTable.of(
-                new RoutingTable.Head(namespace, newUuid, key, false, splittable(), newGeneration), chunks);
+                new RoutingTable.Head(namespace, newUuid, key, unique, splittable(), newGeneration), chunks);
     }
 
     /** Shards that get chunks, each once. */
@@ -152,7 +210,7 @@ public record ReshardPlan(
     }
 
     /** A version below all chunks', for a shard that owns nothing of the new collection yet. */
-    public PlacementVersion versionBefore() {
+    private PlacementVersion versionBefore() {
         return new PlacementVersion(newGeneration, 0, 0);
     }
 
@@ -163,7 +221,7 @@ public record ReshardPlan(
                     .append("max", part.max)
                     .append("shard", new BsonString(part.shard.name())));
         }
-        return new BsonDocument("_id", new BsonBinary(id))
+        BsonDocument stored = new BsonDocument("_id", new BsonBinary(id))
                 .append("ns", new BsonString(namespace.toString()))
                 .append("uuid", new BsonBinary(uuid))
                 .append("generation", bson(generation))
@@ -174,7 +232,11 @@ public record ReshardPlan(
                 .append("zones", new BsonArray(zones))
                 .append("simpleCollation", BsonBoolean.valueOf(simpleCollation))
                 .append("at", new BsonDateTime(wallMillis))
-                .append("provenance", new BsonString(purpose.word()));
+                .append("provenance", new BsonString(purpose.word()))
+                .append("unique", BsonBoolean.valueOf(unique));
+        reversal.ifPresent(
+                back -> stored.append("reversal", back.plan.toBson().append("seconds", new BsonInt64(back.seconds))));
+        return stored;
     }
 
     public static ReshardPlan of(BsonDocument stored) {
@@ -198,7 +260,11 @@ public record ReshardPlan(
                 stored.getArray("zones").stream().map(BsonValue::asDocument).toList(),
                 stored.getBoolean("simpleCollation").getValue(),
                 stored.getDateTime("at").getValue(),
-                Purpose.of(stored.getString("provenance").getValue()));
+                Purpose.of(stored.getString("provenance").getValue()),
+                stored.getBoolean("unique", BsonBoolean.FALSE).getValue(),
+                Optional.ofNullable(stored.getDocument("reversal", null))
+                        .map(back ->
+                                new Reversal(of(back), back.getInt64("seconds").getValue())));
     }
 
     private static BsonDocument bson(Generation generation) {

@@ -6,11 +6,13 @@ import static io.ostraka.core.error.ErrorCode.RESHARD_COLLECTION_IN_PROGRESS;
 
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.time.Bell;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -29,7 +31,7 @@ public final class Reshardings {
     /** The type of their coordinators. */
     public static final String TYPE = "reshardCollection";
 
-    private static final String FIELDS = "reshardingFields";
+    static final String FIELDS = "reshardingFields";
     private static final String PROVENANCE = "provenance";
 
     /** What users ask of one that runs. */
@@ -40,6 +42,7 @@ public final class Reshardings {
     }
 
     private final ClusterCatalog catalog;
+    private final Bell requests = new Bell();
 
     public Reshardings(ClusterCatalog catalog) {
         this.catalog = catalog;
@@ -54,7 +57,11 @@ public final class Reshardings {
     static boolean isTakingPlace(CatalogStore store, CollectionRow row) {
         BsonDocument id = new BsonDocument("type", new BsonString(TYPE))
                 .append("ns", new BsonString(row.namespace().toString()));
-        return !isMarked(row) && store.get(ShapeChanges.COORDINATORS, id).isPresent();
+        return store.get(ShapeChanges.COORDINATORS, id)
+                .map(coordinator ->
+                        coordinator.getDocument("plan").getBinary("_id").asUuid())
+                .filter(plan -> !of(row).equals(Optional.of(plan)))
+                .isPresent();
     }
 
     /** Asked under the collection's lock. @throws io.ostraka.core.error.CommandException 338 until all shards have the copy */
@@ -67,6 +74,7 @@ public final class Reshardings {
 
     /** The same. @throws io.ostraka.core.error.CommandException 338 from the beginning of a copy until all shards have it */
     static void refuseDuring(CatalogStore store, CollectionRow row) {
+        RetainedLayout.reject(row, "change");
         if (isMarked(row)) {
             throw RESHARD_COLLECTION_IN_PROGRESS.because(
                     "'%s' is being resharded or moved. Retry when that finishes.", row.namespace());
@@ -116,10 +124,7 @@ public final class Reshardings {
             }
             ShapeChanges.refuseDuring(catalog.store(), plan.namespace());
             BsonDocument stored = row.document().clone();
-            stored.put(
-                    FIELDS,
-                    new BsonDocument("reshardingUUID", new BsonBinary(plan.id()))
-                            .append(PROVENANCE, new BsonString(plan.purpose().word())));
+            stored.put(FIELDS, fieldsOf(plan));
             catalog.store()
                     .commit(List.of(
                             new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, stored),
@@ -149,21 +154,27 @@ public final class Reshardings {
                     .document()
                     .clone();
             BsonDocument fields = stored.getDocument(FIELDS).clone();
+            if (new BsonString(Ask.ABORT.name()).equals(fields.get("asked"))) {
+                return null; // An abort is final.
+            }
             fields.put("asked", new BsonString(ask.name()));
             stored.put(FIELDS, fields);
             catalog.store().commit(List.of(new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, stored)));
             return null;
         });
+        requests.ring();
     }
 
-    /** What was asked last; an end, for one that is not in the catalog any more. */
+    /** Returns the pending request. A resharding that is no longer in the catalog must abort. */
     public Ask asked(ReshardPlan plan) {
-        return row(plan)
-                .map(row -> Ask.valueOf(row.document()
-                        .getDocument(FIELDS)
-                        .getString("asked", new BsonString(Ask.NOTHING.name()))
-                        .getValue()))
-                .orElse(Ask.ABORT);
+        return row(plan).map(row -> asked(row)).orElse(Ask.ABORT);
+    }
+
+    public static Ask asked(CollectionRow row) {
+        return Ask.valueOf(row.document()
+                .getDocument(FIELDS, new BsonDocument())
+                .getString("asked", new BsonString(Ask.NOTHING.name()))
+                .getValue());
     }
 
     /**
@@ -245,10 +256,54 @@ public final class Reshardings {
                                 new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, stored),
                                 catalog.changelog()
                                         .change(
-                                                plan.purpose().word() + ".error",
+                                                plan.isRevert()
+                                                        ? "finalizeReshardCollection"
+                                                        : plan.purpose().word() + ".error",
                                                 plan.namespace().toString(),
-                                                new BsonDocument("errmsg", new BsonString(why)))));
+                                                new BsonDocument(
+                                                        plan.isRevert() ? "reason" : "errmsg", new BsonString(why)))));
             });
+            return null;
+        });
+    }
+
+    static BsonDocument fieldsOf(ReshardPlan plan) {
+        return new BsonDocument("reshardingUUID", new BsonBinary(plan.id()))
+                .append(PROVENANCE, new BsonString(plan.purpose().word()));
+    }
+
+    /** Completes a reversible plan with the collection's current layout. */
+    public ReshardPlan captureLayout(ReshardPlan plan) {
+        return catalog.locked(plan.namespace(), () -> RetainedLayout.capture(catalog, plan));
+    }
+
+    /** Returns a future that completes with the next request to commit or abort any resharding. */
+    public CompletableFuture<Void> nextRequest() {
+        return requests.next();
+    }
+
+    public boolean hasExpired(ReshardPlan revert) {
+        return row(revert)
+                .flatMap(RetainedLayout::of)
+                .filter(layout -> layout.expiresAtMillis() <= catalog.clock().wallMillis())
+                .isPresent();
+    }
+
+    /** Withdraws the request for a revert that has failed. The layout stays retained. */
+    public void cancelRevert(ReshardPlan revert, String why) {
+        catalog.locked(revert.namespace(), () -> {
+            if (asked(revert) == Ask.COMMIT) {
+                BsonDocument stored = row(revert).orElseThrow().document().clone();
+                stored.getDocument(FIELDS).remove("asked");
+                catalog.store()
+                        .commit(List.of(
+                                new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, stored),
+                                catalog.changelog()
+                                        .change(
+                                                "revertReshardCollection.error",
+                                                revert.namespace().toString(),
+                                                new BsonDocument("errmsg", new BsonString(why)))));
+            }
             return null;
         });
     }

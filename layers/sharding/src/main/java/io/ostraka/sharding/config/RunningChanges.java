@@ -54,7 +54,9 @@ final class RunningChanges {
         ReshardPlan plan = ReshardPlan.of(stored.getDocument("plan"));
         BsonDocument row = plan.shown(
                         "ReshardingCoordinatorService", services.clock().wallMillis())
-                .append("coordinatorState", new BsonString(ReshardCollection.shownState(stored)));
+                .append(
+                        "coordinatorState",
+                        new BsonString(ReshardCollection.of(stored).publicState()));
         List<Long> seconds = new ArrayList<>();
         for (ShardId recipient : plan.recipients()) {
             try {

@@ -48,4 +48,9 @@ public interface Coordinator {
     static BsonDocument id(String type, String namespace) {
         return new BsonDocument("type", new BsonString(type)).append("ns", new BsonString(namespace));
     }
+
+    /** Returns the coordinator that atomically replaces this finished one. It has the same id and inherits the locks. */
+    default Optional<Coordinator> successor() {
+        return Optional.empty();
+    }
 }

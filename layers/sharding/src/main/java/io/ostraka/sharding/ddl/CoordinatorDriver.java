@@ -1,6 +1,5 @@
 package io.ostraka.sharding.ddl;
 
-import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
 
 import io.ostraka.core.error.CommandException;
@@ -8,7 +7,6 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.CollectionChanges;
@@ -25,11 +23,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
@@ -65,7 +61,8 @@ public final class CoordinatorDriver implements AutoCloseable {
 
     private final CatalogStore store;
     private final CollectionChanges changes;
-    private final Reshardings reshardings;
+    private final ReshardingEffects reshardings;
+    private final StepRunner runner;
     private final MovePlans plans;
     private final ShardCaller shards;
     private final Clock clock;
@@ -97,7 +94,8 @@ public final class CoordinatorDriver implements AutoCloseable {
             Executor threads) {
         this.store = store;
         this.changes = changes;
-        this.reshardings = reshardings;
+        runner = new StepRunner(shards, clock, limits, threads, closed);
+        this.reshardings = new ReshardingEffects(reshardings, runner);
         this.plans = plans;
         this.shards = shards;
         this.clock = clock;
@@ -310,7 +308,15 @@ public final class CoordinatorDriver implements AutoCloseable {
         };
     }
 
-    private BsonDocument await(CompletableFuture<BsonDocument> result, Deadline deadline) {
+    /** Returns the future result of a running operation, for {@link #await}. The caller must not complete it. */
+    public Optional<CompletableFuture<BsonDocument>> resultOf(BsonDocument id) {
+        return Optional.ofNullable(running.get(id))
+                .filter(CoordinatorDriver::isActive)
+                .map(Running::result);
+    }
+
+    /** Waits for an operation's result. The operation continues after the deadline. */
+    public BsonDocument await(CompletableFuture<BsonDocument> result, Deadline deadline) {
         try {
             while (!clock.await(result, deadline.atMost(limits.resultMillis).nanosLeft())) {
                 Optional<String> outage = shards.recentOutage();
@@ -334,9 +340,10 @@ public final class CoordinatorDriver implements AutoCloseable {
     }
 
     private void drive(Coordinator coordinator, Event first, Running mine) {
+        Runnable finish = () -> end(coordinator, mine);
         try {
             List<Effect> effects = coordinator.on(first);
-            Pauses pauses = new Pauses();
+            StepRunner.Backoff pauses = runner.new Backoff();
             while (!coordinator.isDone()) {
                 if (effects.isEmpty()) {
                     // An effect that only goes forward was refused: it is asked for again until it is done.
@@ -364,11 +371,17 @@ public final class CoordinatorDriver implements AutoCloseable {
                 }
                 noteRefusals(coordinator, events, effects, mine);
             }
-            forget(coordinator);
+            Optional<Coordinator> successor = coordinator.successor();
+            forget(coordinator, successor);
+            if (successor.isPresent()) {
+                Running next = begun(successor.get());
+                running.put(coordinator.id(), next);
+                finish = () -> begin(successor.get(), new Event.Resumed(), next);
+            }
             answer(coordinator, mine);
         } catch (CommandException e) {
             // Whatever stopped a step then, it is no answer: the change goes on.
-            mine.result().completeExceptionally(closed.isDone() ? leadsNoMore() : e);
+            mine.result().completeExceptionally(closed.isDone() ? StepRunner.steppedDown() : e);
         } catch (RuntimeException e) {
             LogEvent.log(
                     LOG.atError(),
@@ -378,7 +391,7 @@ public final class CoordinatorDriver implements AutoCloseable {
                     e);
             mine.result().completeExceptionally(e);
         } finally {
-            end(coordinator, mine);
+            finish.run();
         }
     }
 
@@ -403,77 +416,59 @@ public final class CoordinatorDriver implements AutoCloseable {
     }
 
     private void put(Coordinator coordinator) {
+        runner.persist(() -> store.commit(documentsOf(coordinator)));
+    }
+
+    private static List<CatalogStore.Change> documentsOf(Coordinator coordinator) {
         List<CatalogStore.Change> rows = new ArrayList<>();
         rows.add(new CatalogStore.Change.Put(COORDINATORS, coordinator.toBson()));
         coordinator.shown().ifPresent(row -> rows.add(new CatalogStore.Change.Put(RESHARDINGS, row)));
-        persist(() -> store.commit(rows));
+        return rows;
     }
 
-    private void forget(Coordinator coordinator) {
+    private void forget(Coordinator coordinator, Optional<Coordinator> successor) {
         List<CatalogStore.Change> rows = new ArrayList<>();
         rows.add(new CatalogStore.Change.Delete(COORDINATORS, coordinator.id()));
         coordinator.shown().ifPresent(row -> rows.add(new CatalogStore.Change.Delete(RESHARDINGS, row.get("_id"))));
-        persist(() -> store.commit(rows));
-    }
-
-    private void persist(Runnable write) {
-        Pauses pauses = new Pauses();
-        while (true) {
-            try {
-                write.run();
-                return;
-            } catch (CommandException e) {
-                pauses.orStop(e);
-            }
-        }
+        successor.ifPresent(next -> rows.addAll(documentsOf(next)));
+        runner.persist(() -> store.commit(rows));
     }
 
     private Event perform(Effect effect) {
         try {
             return switch (effect) {
-                case Effect.Call(var step, var commands) -> new Event.Replied(step, call(commands));
+                case Effect.Call(var step, var commands) -> new Event.Replied(step, runner.call(commands));
                 case Effect.CallOwners(var step, var namespace, var generation, var command) -> {
                     refuseWhileCopied(namespace);
                     Effect.Call toAll = Effect.Call.toAll(step, changes.owners(namespace, generation), command);
-                    yield new Event.Replied(step, call(toAll.commands()));
+                    yield new Event.Replied(step, runner.call(toAll.commands()));
                 }
                 case Effect.SettleMoves(var step, var namespace) -> {
                     settle(namespace);
                     yield new Event.Committed(step);
                 }
                 case Effect.Track(var step, var primary, var row, var chunks, var details) ->
-                    commit(step, () -> changes.track(primary, row, chunks, details));
+                    runner.commit(step, () -> changes.track(primary, row, chunks, details));
                 case Effect.ForgetCollections(var step, var database) -> {
                     for (CollectionRow row : changes.tracked(database)) {
                         settle(row.namespace());
-                        persist(() -> changes.drop(row.namespace(), row.uuid()));
+                        runner.persist(() -> changes.drop(row.namespace(), row.uuid()));
                     }
                     yield new Event.Committed(step);
                 }
                 case Effect.Forget(var step, var namespace, var uuid) ->
-                    commit(step, () -> changes.drop(namespace, uuid));
+                    runner.commit(step, () -> changes.drop(namespace, uuid));
                 case Effect.Untrack(var step, var namespace, var uuid, var shard) ->
-                    commit(step, () -> changes.untrack(namespace, uuid, shard));
+                    runner.commit(step, () -> changes.untrack(namespace, uuid, shard));
                 case Effect.Rename(var step, var from, var to, var uuid, var replaced) ->
-                    commit(step, () -> changes.rename(from, to, uuid, replaced));
-                case Effect.BeginResharding(var step, var plan) -> commit(step, () -> reshardings.begin(plan));
-                case Effect.WatchResharding(var step, var plan, var commands) -> {
-                    Map<ShardId, BsonDocument> replies = call(commands);
-                    yield new Event.Watched(step, replies, reshardings.asked(plan));
-                }
-                case Effect.CommitResharding(var step, var plan, var donors, var chunks, var then) ->
-                    commit(
-                            step,
-                            () -> reshardings.commit(
-                                    plan, donors, chunks, new CatalogStore.Change.Put(COORDINATORS, then)));
-                case Effect.EndResharding(var step, var plan, var why) ->
-                    commit(step, () -> reshardings.end(plan, why));
+                    runner.commit(step, () -> changes.rename(from, to, uuid, replaced));
+                case Effect.Resharding resharding -> reshardings.perform(resharding);
                 case Effect.Refine(var step, var namespace, var uuid, var key, var generation) ->
-                    commit(step, () -> changes.refine(namespace, uuid, key, generation));
+                    runner.commit(step, () -> changes.refine(namespace, uuid, key, generation));
                 case Effect.MovePrimary(var step, var database, var from, var to, var onlyFromThere) ->
-                    commit(step, () -> jobs.movePrimary(database, from, to, onlyFromThere));
+                    runner.commit(step, () -> jobs.movePrimary(database, from, to, onlyFromThere));
                 case Effect.ForgetDatabase(var step, var database) ->
-                    commit(step, () -> changes.dropDatabase(database));
+                    runner.commit(step, () -> changes.dropDatabase(database));
             };
         } catch (CommandException e) {
             if (closed.isDone()) {
@@ -494,53 +489,6 @@ public final class CoordinatorDriver implements AutoCloseable {
         }
     }
 
-    private Event commit(String step, Runnable change) {
-        persist(change);
-        return new Event.Committed(step);
-    }
-
-    private Map<ShardId, BsonDocument> call(Map<ShardId, BsonDocument> commands) {
-        Map<ShardId, CompletableFuture<BsonDocument>> pending = new LinkedHashMap<>();
-        commands.forEach((shard, command) ->
-                pending.put(shard, CompletableFuture.supplyAsync(() -> callUntilHeard(shard, command), threads)));
-        Map<ShardId, BsonDocument> replies = new LinkedHashMap<>();
-        CommandException refused = null;
-        for (var entry : pending.entrySet()) {
-            try {
-                replies.put(entry.getKey(), entry.getValue().join());
-            } catch (CompletionException e) {
-                if (!(e.getCause() instanceof CommandException refusal)) {
-                    throw e;
-                }
-                // That a shard is gone may be no hindrance; what another one refuses is told first.
-                if (refused == null || refused.code() == ErrorCode.SHARD_NOT_FOUND) {
-                    refused = refusal;
-                }
-            }
-        }
-        if (refused != null) {
-            throw refused;
-        }
-        return replies;
-    }
-
-    private BsonDocument callUntilHeard(ShardId shard, BsonDocument command) {
-        Pauses pauses = new Pauses();
-        while (true) {
-            try {
-                // A step can build or scan an index. Heartbeats detect a shard that has failed.
-                return shards.call(shard, command, Deadline.never(clock));
-            } catch (CommandException e) {
-                LOG.debug("{} did not do {}: {}", shard, command.getFirstKey(), e.getMessage());
-                if (e.code() == ErrorCode.LOCK_TIMEOUT) {
-                    pauses.pause();
-                } else {
-                    pauses.orStop(e);
-                }
-            }
-        }
-    }
-
     /** Lets no plan of the mover for this collection stay undecided, and waits until decided ones are finished. */
     public void settleMoves(Namespace namespace) {
         settle(namespace);
@@ -548,7 +496,7 @@ public final class CoordinatorDriver implements AutoCloseable {
 
     /** Every undecided plan of the collection is aborted; decided ones are waited for. */
     private void settle(Namespace namespace) {
-        Pauses pauses = new Pauses();
+        StepRunner.Backoff pauses = runner.new Backoff();
         while (true) {
             List<MovePlan> left = plans.of(namespace);
             if (left.isEmpty()) {
@@ -564,37 +512,6 @@ public final class CoordinatorDriver implements AutoCloseable {
             mine.result().complete(coordinator.result());
         } catch (CommandException refused) {
             mine.result().completeExceptionally(refused);
-        }
-    }
-
-    private static CommandException leadsNoMore() {
-        return INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
-                "The config server primary stepped down. The new primary will resume the operation.");
-    }
-
-    /** Growing pauses between attempts, ended by closing. */
-    private final class Pauses {
-        private long next = limits.firstPauseMillis;
-
-        /** Waits before the next attempt after an error that may pass, or throws it. */
-        void orStop(CommandException error) {
-            if (error.code().kind() == ErrorCode.Kind.USER && error.code() != MAX_TIME_MS_EXPIRED) {
-                throw error;
-            }
-            pause();
-        }
-
-        void pause() {
-            try {
-                if (clock.await(closed, TimeUnit.MILLISECONDS.toNanos(next))) {
-                    throw leadsNoMore();
-                }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
-                        "The operation was interrupted. The next config server primary will resume it.");
-            }
-            next = Math.min(limits.lastPauseMillis, next * 2);
         }
     }
 

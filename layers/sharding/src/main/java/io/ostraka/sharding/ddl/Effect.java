@@ -56,25 +56,6 @@ public sealed interface Effect {
      */
     record Rename(String step, Namespace from, Namespace to, UUID uuid, Optional<UUID> replaced) implements Effect {}
 
-    /** The catalog knows that the collection is being resharded. */
-    record BeginResharding(String step, ReshardPlan plan) implements Effect {}
-
-    /** Commands to recipients, at the same time, and a look at what a user asks of the resharding. */
-    record WatchResharding(String step, ReshardPlan plan, Map<ShardId, BsonDocument> commands) implements Effect {}
-
-    /**
-     * The collection is what the plan says.
-     *
-     * @param donors who gave documents
-     * @param then the coordinator's document from that moment on
-     */
-    record CommitResharding(
-            String step, ReshardPlan plan, List<ShardId> donors, List<ChunkRow> chunks, BsonDocument then)
-            implements Effect {}
-
-    /** The collection stays what it is. */
-    record EndResharding(String step, ReshardPlan plan, String why) implements Effect {}
-
     /** The collection has a longer shard key, in another generation. */
     record Refine(String step, Namespace namespace, UUID uuid, ShardKey key, Generation generation) implements Effect {}
 
@@ -84,4 +65,33 @@ public sealed interface Effect {
 
     /** The database exists no more. */
     record ForgetDatabase(String step, String database) implements Effect {}
+
+    /** The effects of {@link ReshardCollection}, which {@link ReshardingEffects} performs. */
+    sealed interface Resharding extends Effect {}
+
+    /** Marks the collection as being resharded. */
+    record BeginResharding(String step, ReshardPlan plan) implements Resharding {}
+
+    /** Adds the current chunks and zone ranges to a reversible plan. */
+    record CaptureLayout(String step, ReshardPlan plan) implements Resharding {}
+
+    /** Polls shards, then reads whether a user has requested a commit or an abort. */
+    record WatchResharding(String step, ReshardPlan plan, Map<ShardId, BsonDocument> commands) implements Resharding {}
+
+    /** Keeps the recipients of a retained layout running until a user's request, or fails when it expires. */
+    record Retain(String step, ReshardPlan plan, Map<ShardId, BsonDocument> commands) implements Resharding {}
+
+    /** Retains the shards' snapshots, ends the critical section, and fails with the documents that differ. */
+    record FindDifferences(String step, ReshardPlan plan, List<ShardId> shards, Call unblock) implements Resharding {}
+
+    /** Commits the new placement together with the coordinator's next document, {@code then}. */
+    record CommitResharding(
+            String step, ReshardPlan plan, List<ShardId> donors, List<ChunkRow> chunks, BsonDocument then)
+            implements Resharding {}
+
+    /** Removes the mark of a resharding that has not committed. */
+    record EndResharding(String step, ReshardPlan plan, String why) implements Resharding {}
+
+    /** Withdraws the request for a revert that has failed. */
+    record CancelRevert(String step, ReshardPlan plan, String why) implements Resharding {}
 }

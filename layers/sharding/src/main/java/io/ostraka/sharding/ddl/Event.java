@@ -2,6 +2,7 @@ package io.ostraka.sharding.ddl;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.Reshardings;
 import java.util.Map;
 import org.bson.BsonDocument;
@@ -25,4 +26,7 @@ public sealed interface Event {
 
     /** A call or a change of the catalog cannot be done, whoever asks how often. */
     record Refused(String step, CommandException error) implements Event {}
+
+    /** A reversible resharding's plan is complete. */
+    record Planned(String step, ReshardPlan plan) implements Event {}
 }

@@ -75,7 +75,12 @@ abstract class LinearCoordinator<S extends Enum<S>> implements Coordinator {
             case Event.Refused(var step, var why)
             when isOfThisState(step) -> refused(state, why).map(this::become).orElse(List.of());
             // Late or repeated news is normal: effects may run twice.
-            case Event.Started _, Event.Committed _, Event.Replied _, Event.Watched _, Event.Refused _ -> List.of();
+            case Event.Started _,
+                    Event.Committed _,
+                    Event.Replied _,
+                    Event.Watched _,
+                    Event.Planned _,
+                    Event.Refused _ -> List.of();
         };
     }
 

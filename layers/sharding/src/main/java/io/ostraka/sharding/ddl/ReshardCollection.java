@@ -1,19 +1,21 @@
 package io.ostraka.sharding.ddl;
 
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
-import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 import static io.ostraka.core.error.ErrorCode.RESHARDING_CRITICAL_SECTION_TIMEOUT;
 import static io.ostraka.core.error.ErrorCode.RESHARD_COLLECTION_ABORTED;
 import static io.ostraka.core.error.ErrorCode.SHARD_NOT_FOUND;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
+import io.ostraka.sharding.protocol.ReshardingReplies.BlockReply;
+import io.ostraka.sharding.protocol.ReshardingReplies.DonateReply;
+import io.ostraka.sharding.protocol.ReshardingReplies.ReceiveReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.BlockedDonor;
-import io.ostraka.sharding.protocol.ReshardingRequests.Donor;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardBlockRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardDecideRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardDonateRequest;
@@ -21,106 +23,126 @@ import io.ostraka.sharding.protocol.ReshardingRequests.ReshardDrainRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardForgetRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardUnblockRequest;
+import io.ostraka.sharding.protocol.VerificationRequests.VerifyReply;
+import io.ostraka.sharding.protocol.VerificationRequests.VerifyRequest;
 import io.ostraka.sharding.stats.CopyCounters;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * {@code reshardCollection}: copies a collection to where another shard key wants its documents, and puts the copy in its
- * place.
+ * Coordinates a resharding; see docs/internals/migrations.md. A reversible one is succeeded by a second instance, which reshards
+ * back into the retained layout and waits in {@code RETAIN} for the request to commit.
  *
- * <p><b>States.</b> {@code begin}: the catalog notes it, and no chunk begins to move. {@code settle}: none is moving.
- * {@code donate}: each owner fixes the time rows are followed from. {@code clone}: recipients copy and follow, until they
- * have all but the last rows. {@code block}: writers wait. {@code drain}: recipients take the last rows. {@code decide}:
- * readers wait as well, and the owners go no way back by themselves; that none let writers go since {@code block} makes the
- * what both sides have add up comparably. {@code commit}: the catalog takes the new placement, which is the moment it happens. {@code release}: shards put the copy in the collection's place. {@code forget}: nothing is
- * left of it. {@code unblock}: it took too long, writers go on, and it is tried again from {@code clone}. {@code end},
- * {@code abort}: as if it had never been.
- *
- * <p><b>On failover.</b> Until the catalog has taken the new placement nothing is decided. From {@code block} on no state is
- * stored but {@code release}, with that placement; a leader that finds {@code block} lets the writers go on and begins again
- * from {@code clone}. What the last leader sent late carries the number of its attempt, and shards refuse it.
- *
- * <p><b>On abort.</b> By a user, by a refusal of a shard, or if writers had to be let go too often. Only before commit.
+ * <p>Nothing is stored between {@code BLOCK} and the commit. A new primary that finds {@code BLOCK} unblocks writes and resumes
+ * at {@code CLONE}. Shards reject late requests by their attempt number.
  */
+@NullMarked
 public final class ReshardCollection implements Coordinator {
     public static final String TYPE = Reshardings.TYPE;
-    /** For how long writers may wait in a first attempt; later ones may take longer, up to the second. */
+
+    /** The timeout of the first critical section. It doubles with each attempt. */
     private static final long FIRST_BLOCK_MILLIS = 500;
 
-    private static final long LAST_BLOCK_MILLIS = 8_000;
-    /** Attempts, each in the time given, before it is given up. */
-    private static final int ATTEMPTS = 20;
+    private static final long MAX_BLOCK_MILLIS = 8_000;
+    private static final int MAX_ATTEMPTS = 20;
 
+    /** The names are stored. */
     private enum State {
         NEW,
+        /** Marks the collection, which stops new migrations. */
         BEGIN,
+        /** Waits for running migrations. */
         SETTLE,
+        /** Records the layout that a revert would restore. */
+        CAPTURE,
+        /** Each donor fixes the start of its oplog. */
         DONATE,
+        /** The previous layout follows the collection. */
+        RETAIN,
+        /** Recipients clone and catch up. */
         CLONE,
+        /** Shards scan the original and the copy. */
+        VERIFY,
+        /** Donors block writes. */
         BLOCK,
+        /** Recipients apply the last writes. */
         DRAIN,
+        /** Donors block reads too and cancel their timeouts, which shows that no write has run since {@code BLOCK}. */
         DECIDE,
+        /** The checksums differ; finds the documents. */
+        COMPARE,
         COMMIT,
+        /** Shards replace the collection with the copy. */
         RELEASE,
+        /** Shards delete their state after the commit. */
         FORGET,
+        /** Ends a critical section that has failed. */
         UNBLOCK,
+        /** Withdraws the request for a revert that has failed. */
+        CANCEL,
+        /** Unmarks the collection without committing. */
         END,
+        /** Shards drop the copy. */
         ABORT,
         DONE
     }
 
-    private final BsonDocument asked;
-    private final ReshardPlan plan;
+    private final BsonDocument request;
     private final List<ShardId> shards;
-    private State state;
+    private ReshardPlan plan;
+    private State state = State.NEW;
     private int attempt;
-    /** What owners said in donate: {@code [{shard, t0, documents, bytes, options, indexes} ...]}. */
-    private BsonArray donors;
-    /** What owners said in block: {@code [{shard, at} ...]}, and what their documents add up to. */
-    private BsonArray blocked = new BsonArray();
+    /** The attempts of earlier reverts of this layout. */
+    private int earlierAttempts;
 
-    private DocumentSum documents = DocumentSum.NONE;
-    /** What has arrived. */
-    private DocumentSum arrived = DocumentSum.NONE;
-    /** Why it was stopped, as a reply. */
-    private BsonDocument error;
+    private List<DonateReply> donors = List.of();
+    /** The reply that reports the failure; empty if there is none. */
+    private BsonDocument error = new BsonDocument();
+
+    private List<BlockedDonor> blocked = List.of();
+    /** The result of {@code VERIFY}. */
+    private Optional<DocumentSum> correction = Optional.empty();
+    /** The checksum of the original minus that of the copy, in the critical section. */
+    private DocumentSum difference = DocumentSum.NONE;
+
+    private Optional<Coordinator> successor = Optional.empty();
 
     /**
-     * @param asked what the client asked for, to know it again
+     * Creates the coordinator.
+     *
+     * @param request the client's options, by which a repeated request is recognized
      * @param shards all shards of the cluster
      */
-    public ReshardCollection(BsonDocument asked, ReshardPlan plan, List<ShardId> shards) {
-        this(new BsonDocument("state", new BsonString(State.NEW.name()))
-                .append("asked", asked)
-                .append("plan", plan.toBson())
-                .append("shards", ShardNames.toBson(shards))
-                .append("attempt", new BsonInt32(0))
-                .append("donors", new BsonArray())
-                .append("error", new BsonDocument()));
-    }
-
-    private ReshardCollection(BsonDocument stored) {
-        asked = stored.getDocument("asked");
-        plan = ReshardPlan.of(stored.getDocument("plan"));
-        shards = ShardNames.of(stored.getArray("shards"));
-        state = State.valueOf(stored.getString("state").getValue());
-        attempt = stored.getInt32("attempt").getValue();
-        donors = stored.getArray("donors");
-        error = stored.getDocument("error");
+    public ReshardCollection(BsonDocument request, ReshardPlan plan, List<ShardId> shards) {
+        this.request = request;
+        this.plan = plan;
+        this.shards = shards;
     }
 
     /** Reads {@link #toBson}. */
     public static ReshardCollection of(BsonDocument stored) {
-        return new ReshardCollection(stored);
+        ReshardCollection resumed = new ReshardCollection(
+                stored.getDocument("asked"),
+                ReshardPlan.of(stored.getDocument("plan")),
+                ShardNames.of(stored.getArray("shards")));
+        resumed.state = State.valueOf(stored.getString("state").getValue());
+        resumed.attempt = stored.getInt32("attempt").getValue();
+        resumed.earlierAttempts =
+                stored.getInt32("earlierAttempts", new BsonInt32(0)).getValue();
+        resumed.donors =
+                stored.getArray("donors").stream().map(DonateReply::parse).toList();
+        resumed.error = stored.getDocument("error");
+        return resumed;
     }
 
     @Override
@@ -128,50 +150,53 @@ public final class ReshardCollection implements Coordinator {
         return stored(state);
     }
 
-    private BsonDocument stored(State state) {
+    private BsonDocument stored(State in) {
         return new BsonDocument("_id", id())
-                .append("state", new BsonString(state.name()))
-                .append("asked", asked)
+                .append("state", new BsonString(in.name()))
+                .append("asked", request)
                 .append("plan", plan.toBson())
                 .append("shards", ShardNames.toBson(shards))
                 .append("attempt", new BsonInt32(attempt))
-                .append("donors", donors)
+                .append("earlierAttempts", new BsonInt32(earlierAttempts))
+                .append(
+                        "donors",
+                        new BsonArray(donors.stream().map(DonateReply::toBson).toList()))
                 .append("error", error);
     }
 
     @Override
     public Optional<BsonDocument> shown() {
-        return Optional.of(ReshardingRow.of(plan, shownState(state), donors, error));
+        return Optional.of(ReshardingRow.of(plan, publicState(), donors, error));
     }
 
-    /** Counts it, now and when it has ended. */
+    /** Counts the operation now, and its outcome later. */
     void count(CopyCounters counters, CompletableFuture<BsonDocument> result) {
-        counters.started(plan.purpose());
-        var unused = result.whenComplete((_, error) -> {
-            if (error == null) {
-                counters.succeeded(plan.purpose());
+        ReshardPlan.Purpose purpose = plan.purpose();
+        if (plan.isRevert()) {
+            return;
+        }
+        counters.started(purpose);
+        var _ = result.whenComplete((_, failure) -> {
+            if (failure == null) {
+                counters.succeeded(purpose);
             } else {
                 counters.failed(
-                        plan.purpose(),
-                        error instanceof CommandException why && why.code() == RESHARD_COLLECTION_ABORTED);
+                        purpose, failure instanceof CommandException why && why.code() == RESHARD_COLLECTION_ABORTED);
             }
         });
     }
 
-    /** The state of a stored one in the words clients know. */
-    public static String shownState(BsonDocument stored) {
-        return shownState(State.valueOf(stored.getString("state").getValue()));
-    }
-
-    private static String shownState(State state) {
+    /** Returns the state under MongoDB's name for it. */
+    public String publicState() {
         return switch (state) {
-            case NEW, BEGIN, SETTLE -> "initializing";
-            case DONATE -> "preparing-to-donate";
-            case CLONE -> "cloning";
-            case UNBLOCK -> "applying";
+            case NEW, BEGIN, SETTLE, CAPTURE -> "initializing";
+            case DONATE -> plan.isRevert() ? "retaining" : "preparing-to-donate";
+            case RETAIN, CANCEL -> "retaining";
+            case CLONE -> plan.isRevert() ? "applying" : "cloning";
+            case VERIFY, UNBLOCK -> "applying";
             case BLOCK, DRAIN, DECIDE -> "blocking-writes";
             case COMMIT, RELEASE, FORGET -> "committing";
-            case END, ABORT -> "aborting";
+            case COMPARE, END, ABORT -> "aborting";
             case DONE -> "done";
         };
     }
@@ -184,12 +209,12 @@ public final class ReshardCollection implements Coordinator {
     @Override
     public boolean isToBeStored() {
         return switch (state) {
-            case DRAIN, DECIDE, COMMIT, RELEASE -> false;
+            case CAPTURE, VERIFY, DRAIN, DECIDE, COMPARE, COMMIT, RELEASE -> false;
             default -> true;
         };
     }
 
-    /** No collection: changes of it end a resharding first, and the catalog sees to the rest. */
+    /** Does not lock the collection: a drop or rename aborts the resharding, and the catalog rejects other DDL operations. */
     @Override
     public List<String> holds() {
         return List.of("resharding " + plan.namespace());
@@ -197,12 +222,17 @@ public final class ReshardCollection implements Coordinator {
 
     @Override
     public BsonDocument request() {
-        return asked;
+        return request;
     }
 
     @Override
     public boolean isDone() {
         return state == State.DONE;
+    }
+
+    @Override
+    public Optional<Coordinator> successor() {
+        return successor;
     }
 
     @Override
@@ -217,22 +247,20 @@ public final class ReshardCollection implements Coordinator {
     public List<Effect> on(Event event) {
         return switch (event) {
             case Event.Started _ when state == State.NEW -> become(State.BEGIN);
-            case Event.Resumed _ ->
-                switch (state) {
-                    case BLOCK -> become(State.UNBLOCK);
-                    default -> effects();
-                };
-            case Event.Committed(var step) when isOf(step) -> become(afterCommit());
-            case Event.Replied(var step, var replies) when isOf(step) -> replied(replies);
-            case Event.Watched(var step, var replies, var ask) when isOf(step) -> watched(replies, ask);
-            case Event.Refused(var step, var why) when isOf(step) -> refused(why);
-            // Late or repeated news is normal: effects may run twice.
-            case Event.Started _, Event.Committed _, Event.Replied _, Event.Watched _, Event.Refused _ -> List.of();
+            case Event.Resumed _ -> state == State.BLOCK ? become(State.UNBLOCK) : effects();
+            case Event.Planned(var step, var complete)
+            when step.equals(step()) -> {
+                plan = complete;
+                yield become(State.DONATE);
+            }
+            case Event.Committed(var step) when step.equals(step()) -> committed();
+            case Event.Replied(var step, var replies) when step.equals(step()) -> replied(replies);
+            case Event.Watched(var step, var replies, var ask)
+            when step.equals(step()) -> polled(replies.values(), ask);
+            case Event.Refused(var step, var why) when step.equals(step()) -> rejected(why);
+            // Effects can run twice, so events can be late or repeated.
+            default -> List.of();
         };
-    }
-
-    private boolean isOf(String step) {
-        return step.equals(step());
     }
 
     private String step() {
@@ -244,200 +272,214 @@ public final class ReshardCollection implements Coordinator {
         return effects();
     }
 
-    private State afterCommit() {
+    private List<Effect> committed() {
         return switch (state) {
-            case BEGIN -> State.SETTLE;
-            case SETTLE -> State.DONATE;
-            case COMMIT -> State.RELEASE;
-            case END -> State.ABORT;
-            default -> throw new IllegalStateException(state + " changes nothing in the catalog");
+            case BEGIN -> become(State.SETTLE);
+            case SETTLE -> become(plan.reversal().isPresent() ? State.CAPTURE : State.DONATE);
+            case COMMIT -> become(State.RELEASE);
+            case END -> become(State.ABORT);
+            case CANCEL -> finishAndRetain(plan);
+            default -> throw new IllegalStateException(state + " does not write to the catalog");
         };
     }
 
     private List<Effect> replied(Map<ShardId, BsonDocument> replies) {
         return switch (state) {
             case DONATE -> {
-                donors = new BsonArray();
-                replies.entrySet().stream()
-                        .filter(reply -> reply.getValue().getBoolean("donor").getValue())
-                        .sorted(Map.Entry.comparingByKey())
-                        .forEach(reply -> donors.add(reply.getValue()
-                                .append("shard", new BsonString(reply.getKey().name()))));
+                donors = DonateReply.parseAll(replies);
                 yield donors.isEmpty()
-                        ? give(NAMESPACE_NOT_FOUND.because("'%s' does not exist on any shard", plan.namespace()))
-                        : become(State.CLONE);
+                        ? abort(NAMESPACE_NOT_FOUND.because("'%s' does not exist on any shard", plan.namespace()))
+                        : become(plan.isRevert() ? State.RETAIN : State.CLONE);
             }
             case BLOCK -> {
-                blocked = new BsonArray();
-                documents = DocumentSum.NONE;
-                replies.forEach((shard, reply) -> {
-                    documents = documents.plus(DocumentSum.in(reply));
-                    blocked.add(new BsonDocument("shard", new BsonString(shard.name())).append("at", reply.get("at")));
-                });
+                blocked = replies.entrySet().stream()
+                        .map(reply -> new BlockedDonor(
+                                reply.getKey(),
+                                BlockReply.parse(reply.getValue()).at()))
+                        .toList();
+                difference = replies.values().stream()
+                        .map(reply -> BlockReply.parse(reply).documents())
+                        .reduce(correction.orElseThrow(), DocumentSum::plus);
                 yield become(State.DRAIN);
             }
             case DRAIN -> {
-                arrived = replies.values().stream().map(DocumentSum::in).reduce(DocumentSum.NONE, DocumentSum::plus);
+                difference = difference.minus(sum(replies.values().stream().map(DocumentSum::in)));
                 yield become(State.DECIDE);
             }
-            case DECIDE ->
-                arrived.equals(documents)
-                        ? become(State.COMMIT)
-                        : give(OPERATION_FAILED.because(
-                                "Resharding of '%s' failed checksum verification: the copy has %d documents and %d bytes,"
-                                        + " the original %d and %d. The collection is unchanged.",
-                                plan.namespace(),
-                                arrived.documents(),
-                                arrived.bytes(),
-                                documents.documents(),
-                                documents.bytes()));
+            case DECIDE -> become(difference.equals(DocumentSum.NONE) ? State.COMMIT : State.COMPARE);
             case RELEASE -> become(State.FORGET);
-            case UNBLOCK ->
-                attempt < ATTEMPTS
-                        ? become(State.CLONE)
-                        : give(RESHARDING_CRITICAL_SECTION_TIMEOUT.because(
-                                "Resharding of '%s' timed out in the critical section %d times. Retry when fewer long "
-                                        + "writes and transactions are running.",
-                                plan.namespace(), attempt));
-            case FORGET, ABORT -> become(State.DONE);
-            default -> throw new IllegalStateException(state + " asks no shard");
+            case UNBLOCK -> unblocked();
+            case FORGET ->
+                plan.reversal().isPresent()
+                        ? finishAndRetain(plan.reversal().get().plan())
+                        : become(State.DONE);
+            case ABORT -> become(State.DONE);
+            default -> throw new IllegalStateException(state + " sends no request");
         };
     }
 
-    private List<Effect> watched(Map<ShardId, BsonDocument> replies, Reshardings.Ask ask) {
-        if (ask == Reshardings.Ask.ABORT) {
-            return give(RESHARD_COLLECTION_ABORTED.because(
-                    "The %s of '%s' was aborted", plan.purpose().word(), plan.namespace()));
+    private static DocumentSum sum(Stream<DocumentSum> parts) {
+        return parts.reduce(DocumentSum.NONE, DocumentSum::plus);
+    }
+
+    private List<Effect> unblocked() {
+        if (!error.isEmpty()) {
+            return become(State.CANCEL);
         }
-        boolean caughtUp = replies.values().stream()
-                .allMatch(reply -> reply.getBoolean("caughtUp").getValue());
-        if (!caughtUp) {
+        return attempt - earlierAttempts < MAX_ATTEMPTS
+                ? become(State.CLONE)
+                : fail(RESHARDING_CRITICAL_SECTION_TIMEOUT.because(
+                        "Resharding of '%s' timed out in the critical section %d times. Retry when fewer long writes and transactions are running.",
+                        plan.namespace(), MAX_ATTEMPTS));
+    }
+
+    private List<Effect> polled(Collection<BsonDocument> replies, Reshardings.Ask ask) {
+        if (ask == Reshardings.Ask.ABORT) {
+            return abort(
+                    plan.isRevert()
+                            ? ErrorCode.NO_SUCH_RESHARD_COLLECTION.because(
+                                    "The resharding of '%s' was finalized", plan.namespace())
+                            : RESHARD_COLLECTION_ABORTED.because(
+                                    "The %s of '%s' was aborted", plan.purpose().word(), plan.namespace()));
+        }
+        if (state == State.RETAIN) {
+            return become(State.CLONE);
+        }
+        if (state == State.VERIFY) {
+            List<VerifyReply> scans = replies.stream().map(VerifyReply::parse).toList();
+            return scans.stream().allMatch(VerifyReply::done)
+                    ? verified(sum(scans.stream().map(VerifyReply::correction)))
+                    : effects();
+        }
+        if (!replies.stream().map(ReceiveReply::parse).allMatch(ReceiveReply::caughtUp)) {
             return effects();
+        }
+        if (correction.isEmpty()) {
+            return become(State.VERIFY);
         }
         attempt++;
         return become(State.BLOCK);
     }
 
-    private List<Effect> refused(CommandException why) {
-        if (why.code() == SHARD_NOT_FOUND) {
-            // All others have done it, and who is not in the cluster any more has nothing to learn or to forget.
-            switch (state) {
-                case RELEASE -> {
-                    return become(State.FORGET);
-                }
-                case FORGET, ABORT -> {
-                    return become(State.DONE);
-                }
-                default -> {
-                    // It is needed: the resharding ends.
-                }
-            }
+    /** Recipients may have fallen behind during the scan. */
+    private List<Effect> verified(DocumentSum found) {
+        correction = Optional.of(found);
+        return become(State.CLONE);
+    }
+
+    /** Returns no effects where the step must be repeated until it succeeds. */
+    private List<Effect> rejected(CommandException why) {
+        if (why.code() == SHARD_NOT_FOUND
+                && (state == State.RELEASE || state == State.FORGET || state == State.ABORT)) {
+            // The other shards have replied, and a removed one has nothing to clean up.
+            return replied(Map.of());
         }
         return switch (state) {
             case BLOCK, DRAIN, DECIDE ->
-                why.code() == RESHARDING_CRITICAL_SECTION_TIMEOUT ? become(State.UNBLOCK) : give(why);
-            case BEGIN, SETTLE, DONATE, CLONE, COMMIT -> give(why);
+                why.code() == RESHARDING_CRITICAL_SECTION_TIMEOUT ? become(State.UNBLOCK) : fail(why);
+            // During a rolling upgrade, only the running checksums are compared.
+            case VERIFY -> why.code() == ErrorCode.COMMAND_NOT_FOUND ? verified(DocumentSum.NONE) : fail(why);
+            case DONATE -> plan.isRevert() ? List.of() : abort(why);
+            case RETAIN -> why.code() == ErrorCode.NO_SUCH_RESHARD_COLLECTION ? abort(why) : List.of();
+            case BEGIN, SETTLE, CAPTURE, CLONE, COMPARE, COMMIT -> fail(why);
             case FORGET -> {
-                // Some shard has not learnt of its end: it is told again.
-                state = State.RELEASE;
+                state = State.RELEASE; // A shard has missed the commit.
                 yield List.of();
             }
-            // Only forward: it is asked for again until it is done.
-            case NEW, RELEASE, UNBLOCK, END, ABORT, DONE -> List.of();
+            case NEW, RELEASE, UNBLOCK, CANCEL, END, ABORT, DONE -> List.of();
         };
     }
 
-    private List<Effect> give(CommandException why) {
+    /** A failed revert keeps its copy, so that it can be retried. */
+    private List<Effect> fail(CommandException why) {
+        error = why.toReply();
+        return become(plan.isRevert() ? State.UNBLOCK : State.END);
+    }
+
+    private List<Effect> abort(CommandException why) {
         error = why.toReply();
         return become(State.END);
     }
 
-    private List<ShardId> donorIds() {
-        return donors.stream()
-                .map(donor -> new ShardId(donor.asDocument().getString("shard").getValue()))
-                .toList();
+    private List<Effect> finishAndRetain(ReshardPlan revert) {
+        ReshardCollection next = new ReshardCollection(request, revert, participants());
+        next.state = State.DONATE;
+        next.attempt = attempt;
+        next.earlierAttempts = attempt;
+        successor = Optional.of(next);
+        return become(State.DONE);
     }
 
     private List<Effect> effects() {
+        return state == State.NEW || state == State.DONE ? List.of() : List.of(effect());
+    }
+
+    private Effect effect() {
         return switch (state) {
-            case NEW, DONE -> List.of();
-            case BEGIN -> List.of(new Effect.BeginResharding(step(), plan));
-            case SETTLE -> List.of(new Effect.SettleMoves(step(), plan.namespace()));
-            case DONATE -> toAll(shards, new ReshardDonateRequest(plan).toBson());
-            case CLONE -> List.of(new Effect.WatchResharding(step(), plan, toRecipients()));
-            case BLOCK -> toAll(donorIds(), new ReshardBlockRequest(plan.id(), attempt, millis()).toBson());
+            case NEW, DONE -> throw new IllegalStateException(state + " has no effect");
+            case BEGIN -> new Effect.BeginResharding(step(), plan);
+            case SETTLE -> new Effect.SettleMoves(step(), plan.namespace());
+            case CAPTURE -> new Effect.CaptureLayout(step(), plan);
+            case DONATE -> call(shards, new ReshardDonateRequest(plan).toBson());
+            case RETAIN -> new Effect.Retain(step(), plan, receiveRequests());
+            case CLONE -> new Effect.WatchResharding(step(), plan, receiveRequests());
+            case VERIFY ->
+                new Effect.WatchResharding(
+                        step(),
+                        plan,
+                        call(participants(), new VerifyRequest(plan).toBson()).commands());
+            case BLOCK -> call(donorIds(), new ReshardBlockRequest(plan.id(), attempt, blockMillis()).toBson());
             case DRAIN ->
-                toAll(
-                        plan.recipients(),
-                        new ReshardDrainRequest(
-                                        plan.id(),
-                                        attempt,
-                                        blocked.stream()
-                                                .map(BlockedDonor::parse)
-                                                .toList(),
-                                        millis())
-                                .toBson());
-            case DECIDE -> toAll(donorIds(), new ReshardDecideRequest(plan.id(), attempt).toBson());
+                call(plan.recipients(), new ReshardDrainRequest(plan.id(), attempt, blocked, blockMillis()).toBson());
+            case DECIDE -> call(donorIds(), new ReshardDecideRequest(plan.id(), attempt).toBson());
+            case COMPARE -> new Effect.FindDifferences(step(), plan, participants(), unblock());
             case COMMIT ->
-                List.of(new Effect.CommitResharding(
+                new Effect.CommitResharding(
                         step(),
                         plan,
                         donorIds(),
                         InitialChunks.rows(plan.newUuid(), plan.newGeneration(), plan.key(), plan.parts()),
-                        stored(State.RELEASE)));
-            case RELEASE -> toAll(affected(), new RefreshPlacementRequest(plan.namespace(), false).toBson());
-            case UNBLOCK -> toAll(donorIds(), new ReshardUnblockRequest(plan.id(), attempt).toBson());
-            case END ->
-                List.of(new Effect.EndResharding(
-                        step(),
-                        plan,
-                        error.getString("errmsg", new BsonString("")).getValue()));
-            case FORGET, ABORT -> toAll(shards, new ReshardForgetRequest(plan, state == State.FORGET).toBson());
+                        stored(State.RELEASE));
+            case RELEASE -> call(participants(), new RefreshPlacementRequest(plan.namespace(), false).toBson());
+            case UNBLOCK -> unblock();
+            case CANCEL -> new Effect.CancelRevert(step(), plan, errorMessage());
+            case END -> new Effect.EndResharding(step(), plan, errorMessage());
+            case FORGET, ABORT -> call(shards, new ReshardForgetRequest(plan, state == State.FORGET).toBson());
         };
     }
 
-    private long millis() {
-        return Math.min(LAST_BLOCK_MILLIS, FIRST_BLOCK_MILLIS << Math.clamp(attempt - 1L, 0, ATTEMPTS));
+    private Effect.Call unblock() {
+        return call(donorIds(), new ReshardUnblockRequest(plan.id(), attempt).toBson());
     }
 
-    private List<ShardId> affected() {
+    private String errorMessage() {
+        return error.getString("errmsg", new BsonString("")).getValue();
+    }
+
+    private long blockMillis() {
+        return Math.min(
+                MAX_BLOCK_MILLIS, FIRST_BLOCK_MILLIS << Math.clamp(attempt - 1L - earlierAttempts, 0, MAX_ATTEMPTS));
+    }
+
+    private List<ShardId> donorIds() {
+        return donors.stream().map(each -> each.donor().shard()).toList();
+    }
+
+    private List<ShardId> participants() {
         return Stream.concat(donorIds().stream(), plan.recipients().stream())
                 .distinct()
                 .sorted()
                 .toList();
     }
 
-    private List<Effect> toAll(List<ShardId> those, BsonDocument command) {
-        return List.of(Effect.Call.toAll(step(), those, command));
+    private Effect.Call call(List<ShardId> targets, BsonDocument command) {
+        return Effect.Call.toAll(step(), targets, command);
     }
 
-    /** What all donors held when they began. */
-    private long total(String what) {
-        return donors.stream()
-                .mapToLong(donor -> donor.asDocument().getInt64(what).getValue())
-                .sum();
-    }
-
-    private Map<ShardId, BsonDocument> toRecipients() {
-        List<Donor> from = donors.stream().map(Donor::parse).toList();
-        Map<ShardId, BsonDocument> commands = new HashMap<>();
-        for (ShardId recipient : plan.recipients()) {
-            long mine = plan.parts().stream()
-                    .filter(part -> part.shard().equals(recipient))
-                    .count();
-
-            BsonDocument first = donors.getFirst().asDocument();
-            commands.put(
-                    recipient,
-                    new ReshardReceiveRequest(
-                                    plan,
-                                    from,
-                                    total("documents") * mine / plan.parts().size(),
-                                    total("bytes") * mine / plan.parts().size(),
-                                    first.getDocument("options"),
-                                    first.getArray("indexes"))
-                            .toBson());
-        }
-        return commands;
+    private Map<ShardId, BsonDocument> receiveRequests() {
+        return plan.recipients().stream()
+                .collect(Collectors.toMap(
+                        shard -> shard,
+                        shard -> ReshardReceiveRequest.of(plan, donors, shard).toBson()));
     }
 }

@@ -1,14 +1,15 @@
 package io.ostraka.sharding.ddl;
 
 import io.ostraka.sharding.catalog.ReshardPlan;
+import io.ostraka.sharding.protocol.ReshardingReplies.DonateReply;
 import java.util.List;
 import java.util.function.Function;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
+import org.bson.BsonInt64;
 import org.bson.BsonString;
-import org.bson.BsonValue;
 
 /** The row of {@code config.reshardingOperations} that tells people of a copy that runs. */
 final class ReshardingRow {
@@ -16,10 +17,10 @@ final class ReshardingRow {
 
     /**
      * @param state the coordinator's, in the words clients know
-     * @param donors what they said: {@code [{shard, documents, bytes, …} ...]}
+     *
      * @param error why it is being ended, as a reply; empty if it is not
      */
-    static BsonDocument of(ReshardPlan plan, String state, BsonArray donors, BsonDocument error) {
+    static BsonDocument of(ReshardPlan plan, String state, List<DonateReply> donors, BsonDocument error) {
         BsonDocument row = new BsonDocument("_id", new BsonBinary(plan.id()))
                 .append("ns", new BsonString(plan.namespace().toString()))
                 .append("ui", new BsonBinary(plan.uuid()))
@@ -28,7 +29,7 @@ final class ReshardingRow {
                 .append("provenance", new BsonString(plan.purpose().word()))
                 .append("startTime", new BsonDateTime(plan.wallMillis()))
                 .append("state", new BsonString(state))
-                .append("donorShards", shards(donors.stream().toList(), donor -> donor(donor.asDocument(), state)))
+                .append("donorShards", shards(donors, donor -> donor(donor, state)))
                 .append("recipientShards", shards(plan.recipients(), shard -> shard(shard.name(), ofRecipient(state))));
         if (!plan.zones().isEmpty()) {
             row.append("zones", new BsonArray(plan.zones()));
@@ -48,12 +49,11 @@ final class ReshardingRow {
                 .append("mutableState", new BsonDocument("state", new BsonString(state)));
     }
 
-    private static BsonDocument donor(BsonDocument said, String state) {
-        BsonDocument donor = shard(said.getString("shard").getValue(), ofDonor(state));
-        BsonValue bytes = said.get("bytes");
+    private static BsonDocument donor(DonateReply reply, String state) {
+        BsonDocument donor = shard(reply.donor().shard().name(), ofDonor(state));
         donor.getDocument("mutableState")
-                .append("bytesToClone", bytes)
-                .append("documentsToClone", said.get("documents"));
+                .append("bytesToClone", new BsonInt64(reply.bytes()))
+                .append("documentsToClone", new BsonInt64(reply.documents()));
         return donor;
     }
 

@@ -224,7 +224,12 @@ public final class ShardCollection implements Coordinator {
                 error = refusal.toReply();
                 yield become(State.ABORT);
             }
-            case Event.Started _, Event.Replied _, Event.Committed _, Event.Watched _, Event.Refused _ -> List.of();
+            case Event.Started _,
+                    Event.Replied _,
+                    Event.Committed _,
+                    Event.Watched _,
+                    Event.Planned _,
+                    Event.Refused _ -> List.of();
         };
     }
 

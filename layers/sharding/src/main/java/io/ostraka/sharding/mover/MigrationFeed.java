@@ -1,13 +1,9 @@
 package io.ostraka.sharding.mover;
 
-import static io.ostraka.core.error.ErrorCode.EXCEEDED_TIME_LIMIT;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
-import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
-import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
@@ -18,6 +14,9 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
+import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
+import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
+import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveRowsRequest;
 import io.ostraka.sharding.shard.KeyIndex;
 import io.ostraka.storage.RecordStore;
@@ -33,57 +32,29 @@ import org.bson.BsonValue;
  * Serves a migration's recipient: batches of documents, each from a new snapshot, and the oplog since the migration
  * started.
  */
-final class MigrationFeed {
+final class MigrationFeed extends CopyFeed {
 
     private final MoverParts parts;
     private final MigrationDonor donation;
-    private final SessionFeed sessions;
 
     MigrationFeed(MoverParts parts, MigrationDonor donation) {
+        super(parts, donation.plan().namespace(), donation.plan().uuid());
         this.parts = parts;
         this.donation = donation;
-        this.sessions = new SessionFeed(parts, donation.plan().uuid());
     }
 
-    /**
-     * The next page in order of keys, of a capped collection in that of insertion:
-     * {@code {docs: [{d} ...], after: BinData?, done: bool, busy: bool}}. Busy means that clients are served here: pages are
-     * small, and the recipient, which may be on the same machine, makes room for them as well.
-     *
-     * @param after where the last page ended
-     */
-    RawDocument page(Optional<byte[]> after) {
+    CloneBatch documents(Optional<BsonBinary> after) {
         donation.pull().heard(parts.clock().nanos());
-        boolean busy = parts.load().isBusy();
-        int size = donation.batchSize()
-                .next(parts.limits().pageBytes(busy), parts.clock().nanos());
-        RawBuilder reply = new RawBuilder(size + size / 16 + 4096).openArray("docs");
-        byte[][] last = new byte[1][];
-        boolean done;
-        try (View view = parts.views().open()) {
-            CollectionEntry entry = collection(view);
-            ShardKey key = key(entry);
-            int[] count = {0};
-            done = walk(view, entry, key, after, (stored, id) -> {
-                last[0] = stored;
-                view.document(entry, id)
-                        .ifPresent(document -> reply.openDocument(Integer.toString(count[0]++))
-                                .put("d", document)
-                                .close());
-                return reply.size() < size;
-            });
-            donation.steps().gave(count[0], reply.size());
-        }
-        reply.close().put("done", done).put("busy", busy);
-        if (last[0] != null) {
-            reply.put("after", new BsonBinary(last[0]));
-        }
-        return reply.buildShortLived();
+        CloneBatch batch = cloneBatch(after, donation.batchSize());
+        donation.steps().gave(batch.documents().size(), batch.bytes());
+        return batch;
     }
 
-    /** Walks by the key; a capped collection, which moves as a whole, in the order in which its documents came. */
-    private boolean walk(
-            View view, CollectionEntry entry, ShardKey key, Optional<byte[]> after, KeyIndex.Visitor visitor) {
+    /** Scans in shard key order, or a capped collection in insertion order. */
+    @Override
+    protected boolean scan(View view, CollectionEntry entry, Optional<byte[]> after, Collector batch) {
+        ShardKey key = key(entry);
+        KeyIndex.Visitor visitor = (position, id) -> batch.add(position, view.document(entry, id));
         if (entry.capped().isPresent()) {
             return inInsertionOrder(view, entry, after, visitor);
         }
@@ -109,25 +80,13 @@ final class MigrationFeed {
         }
     }
 
-    /** The collection that moves; it may be dropped at any time, which ends the move and is no fault of this shard. */
-    private CollectionEntry collection(View view) {
-        return view.catalog()
-                .find(donation.plan().uuid())
-                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because(
-                        "'%s' was dropped during the migration", donation.plan().namespace()));
-    }
-
     private static ShardKey key(CollectionEntry entry) {
         return entry.ownership()
                 .map(Ownership::key)
                 .orElseThrow(() -> NAMESPACE_NOT_SHARDED.because("'%s' is not sharded any more", entry.namespace()));
     }
 
-    /**
-     * The next rows: {@code {docs: [{d} | {i: _id} ...], sessions: [{} ...], upTo: time, blockedAt: time or -1}}; where only an
-     * {@code _id} comes the range has no documents of it but those that follow. The sessions are the records of the retryable writes among them. Waits a little for the first one.
-     */
-    RawDocument rows(MoveRowsRequest request, Operation operation) {
+    CatchUpBatch changes(MoveRowsRequest request, Operation operation) {
         Pull pull = donation.pull();
         pull.heard(parts.clock().nanos());
         donation.steps().cloned();
@@ -136,51 +95,38 @@ final class MigrationFeed {
             pull.drained(request.documents());
         }
         Deadline poll = operation.deadline().atMost(parts.limits().pollMillis());
-        long from = request.after();
-        while (true) {
-            CompletableFuture<Void> told = pull.nextChange();
-            OplogBatch batch = batch(from, from == request.after() ? request.skip() : 0);
-            // Under steady writes, a distant recipient is always one round trip behind.
-            pull.caughtUp(!batch.endsInsideTransaction()
-                    && (batch.count() < parts.limits().lagRows() || !batch.hasMore()));
-            boolean mustTell = !request.drained() && pull.blockedAt() >= 0 && batch.upTo() >= pull.blockedAt();
-            if (!batch.isEmpty() || mustTell || poll.hasPassed()) {
-                return batch.finish().put("blockedAt", pull.blockedAt()).build();
-            }
-            // Nothing up to there concerns the move, so it need not be read again.
-            from = batch.upTo();
-            CompletableFuture<Object> either =
-                    CompletableFuture.anyOf(told, parts.views().progress().reaches(batch.upTo() + 1));
-            awaitQuietly(either, poll, operation);
-        }
+        return awaitChanges(
+                request.after(),
+                request.skip(),
+                poll,
+                batch -> {
+                    // Under steady writes, a distant recipient is always one round trip behind.
+                    pull.caughtUp(batch.skip() == 0
+                            && (batch.changes().size() < parts.limits().lagRows() || !batch.more()));
+                    return !request.drained() && batch.reachesCriticalSection();
+                },
+                operation);
     }
 
-    private static void awaitQuietly(CompletableFuture<Object> either, Deadline poll, Operation operation) {
-        try {
-            Object ignored = operation.await(either, poll.nanosLeft(), () -> EXCEEDED_TIME_LIMIT.because("poll"));
-        } catch (CommandException e) {
-            if (e.code() != EXCEEDED_TIME_LIMIT) {
-                throw e;
-            }
-        }
-    }
-
-    /** See {@link SessionFeed#page}. */
-    RawDocument sessions(Optional<RecordId> after) {
+    @Override
+    public SessionBatch sessions(Optional<RecordId> after) {
         donation.pull().heard(parts.clock().nanos());
-        return sessions.page(after);
+        return super.sessions(after);
     }
 
-    private OplogBatch batch(long after, int skip) {
-        try (View view = parts.views().open()) {
-            CollectionEntry entry = collection(view);
-            ShardKey key = key(entry);
-            return OplogBatch.read(
-                    view, entry.uuid(), after, skip, sessions, parts, (batch, row) -> add(batch, row, view, key));
-        }
+    @Override
+    protected long blockedAt() {
+        return donation.pull().blockedAt();
     }
 
-    private void add(OplogBatch batch, OplogRow row, View view, ShardKey key) {
+    @Override
+    protected CompletableFuture<Void> nextChange() {
+        return donation.pull().nextChange();
+    }
+
+    @Override
+    protected void translate(View view, CollectionEntry collection, OplogRow row, OplogBatch batch) {
+        ShardKey key = key(collection);
         OplogRow.Header header = row.header();
 
         KeyRange range = donation.range();
@@ -204,13 +150,12 @@ final class MigrationFeed {
             BsonValue id = header.documentKey().orElseThrow().get("_id");
             batch.delete(id);
             // What is there now, rather than at the time of the row: of what has changed since there are more rows.
-            here(view, id, key).forEach(batch::put);
+            inRange(view, collection, id, key).forEach(batch::put);
         }
     }
 
     /** The documents of an {@code _id} in the range: hardly ever more than one. */
-    private List<RawDocument> here(View view, BsonValue id, ShardKey key) {
-        CollectionEntry entry = collection(view);
+    private List<RawDocument> inRange(View view, CollectionEntry entry, BsonValue id, ShardKey key) {
         return Lookup.all(view, entry, entry.collation().key(id)).stream()
                 .map(Lookup.Found::document)
                 .filter(document -> donation.range().contains(key.keyOf(document)))

@@ -1,10 +1,8 @@
 package io.ostraka.sharding.mover;
 
 import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
-import static io.ostraka.core.error.ErrorCode.INTERRUPTED;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -18,11 +16,14 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.index.IndexWriter;
+import io.ostraka.node.migration.CopiedChange;
 import io.ostraka.node.migration.MigrationWriter;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.MovePlan;
+import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
+import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
 import io.ostraka.sharding.protocol.MigrationRequests.MovePageRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveRowsRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveSessionsRequest;
@@ -34,18 +35,14 @@ import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.state.MigrationRecipientState;
 import io.ostraka.sharding.stats.ShardCount;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
-import org.bson.BsonValue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,10 +50,9 @@ import org.slf4j.LoggerFactory;
  * The recipient side of one migration. Clones documents, then applies oplog entries until the migration commits or
  * aborts. Progress is stored atomically with a batch. Cloning a batch again is harmless.
  */
-final class MigrationRecipient {
+final class MigrationRecipient extends CopyStream {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationRecipient.class);
-    /** Times in a row the donor may not answer before the job ends; the donor starts it again. */
-    private static final int UNANSWERED_MAX = 5;
+    private static final int MAX_FAILURES = 5;
 
     /** Storing the position stalls the pipeline. A restarted job clones up to this many batches again. */
     private static final int BATCHES_PER_POSITION = 16;
@@ -75,12 +71,6 @@ final class MigrationRecipient {
     private final Request request;
     private BsonDocument row;
     private DocumentSum documents = DocumentSum.NONE;
-    /** Where the copy of session records is; each job begins anew, since it may be done twice. */
-    private Optional<BsonBinary> sessionsAfter = Optional.empty();
-
-    private boolean sessionsCopied;
-    /** The page after the one that is being applied: there are two in memory at most. */
-    private Optional<CompletableFuture<RawDocument>> ahead = Optional.empty();
 
     /** A batch that is committing while the next one is evaluated, and the position after it. */
     private record InFlight(MigrationWriter.Pending batch, BsonDocument row) {}
@@ -91,16 +81,10 @@ final class MigrationRecipient {
     /** When everything was here, or -1. */
     private volatile long drainedNanos = -1;
 
-    private volatile boolean stopped;
-    /** What the donor is asked as a part of: killed at the end, for the donor keeps a request for rows until there are some. */
-    private final Operation asking;
-
-    private Thread thread;
-
     MigrationRecipient(MoverParts parts, Request request) {
+        super(parts, Optional.empty(), MAX_FAILURES);
         this.parts = parts;
         this.request = request;
-        asking = Operation.ofProcess("receive", "admin", Deadline.never(parts.clock()));
     }
 
     private Namespace namespace() {
@@ -191,54 +175,11 @@ final class MigrationRecipient {
     }
 
     void start() {
-        thread = Thread.ofVirtual().name("receive " + request.plan.id()).start(this::run);
+        start("receive " + request.plan.id());
     }
 
-    /** Whether the job is at work. */
-    boolean isRunning() {
-        return thread != null && thread.isAlive() && !stopped;
-    }
-
-    /** Ends the job and waits until it writes no more. */
-    void stop() {
-        stopped = true;
-        asking.kill(INTERRUPTED.because("The migration has already ended on this shard"));
-        if (thread != null) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
-    }
-
-    private void run() {
-        int unanswered = 0;
-        while (!stopped && unanswered < UNANSWERED_MAX) {
-            try {
-                if (!sessionsCopied) {
-                    sessions();
-                } else if (!row.getBoolean("cloned").getValue()) {
-                    cloneBatches();
-                } else {
-                    rows();
-                }
-                unanswered = 0;
-            } catch (CommandException e) {
-                if (stopped) {
-                    return;
-                }
-                unanswered++;
-                if (e.code().kind() == ErrorCode.Kind.USER) {
-                    report(e);
-                    return;
-                }
-                LOG.debug("the donor did not answer: {}", e.getMessage());
-            }
-        }
-    }
-
-    private void report(CommandException failure) {
+    @Override
+    protected void failed(CommandException failure) {
         LogEvent.log(
                 LOG.atInfo(),
                 20_000_056,
@@ -253,33 +194,37 @@ final class MigrationRecipient {
         }
     }
 
-    /** Copies the records of retryable writes before the documents they are about; what comes later comes with the rows. */
-    private void sessions() {
-        BsonDocument command = new MoveSessionsRequest(request.plan.id(), sessionsAfter).toBson();
-
-        RawDocument reply = parts.call(request.donor, command, asking);
-        SessionIntake.merge(parts, reply, Optional.empty());
-        if (reply.find("after") != null) {
-            sessionsAfter = Optional.of(reply.get("after").asBinary());
-        }
-        sessionsCopied = reply.get("done").asBoolean().getValue();
+    @Override
+    protected RawDocument call(BsonDocument command, Operation operation) {
+        return parts.call(request.donor, command, operation);
     }
 
-    /** Clones until no batch is in flight. After an error, {@link #row} is the position of the last committed batch. */
-    private void cloneBatches() {
-        try {
-            do {
-                page();
-            } while (!inFlight.isEmpty() && !stopped);
-        } catch (RuntimeException e) {
-            ahead = Optional.empty();
-            throw e;
-        } finally {
-            settle();
-        }
+    @Override
+    protected BsonDocument sessionsRequest(Optional<BsonBinary> after) {
+        return new MoveSessionsRequest(request.plan.id(), after).toBson();
     }
 
-    private void settle() {
+    @Override
+    protected BsonDocument cloneRequest(Optional<BsonBinary> after) {
+        return new MovePageRequest(request.plan.id(), after).toBson();
+    }
+
+    @Override
+    protected BsonDocument catchUpRequest(CopyPosition from) {
+        return new MoveRowsRequest(request.plan.id(), from.upTo(), from.skip(), isDrained(), documents).toBson();
+    }
+
+    @Override
+    protected CopyPosition position() {
+        return CopyPosition.in(row);
+    }
+
+    private boolean isDrained() {
+        return MigrationRecipientState.of(row) == MigrationRecipientState.DRAINED;
+    }
+
+    @Override
+    protected void flush() {
         settleAllBut(0);
     }
 
@@ -298,38 +243,21 @@ final class MigrationRecipient {
         }
     }
 
-    /** Applies a page while the donor makes the next one; one after the other, with rests, where clients are served. */
-    private void page() {
-        long began = parts.clock().nanos();
-        RawDocument reply = next();
-        boolean busy = reply.get("busy").asBoolean().getValue() || parts.load().isBusy();
-        BsonDocument next = MigrationRecipientState.PULLING.applyTo(
-                inFlight.isEmpty() ? row : inFlight.getLast().row());
-        if (reply.find("after") != null) {
-            next.put("after", reply.get("after"));
-        }
-        next.put("cloned", reply.get("done"));
-        boolean last = reply.get("done").asBoolean().getValue();
-        Optional<CompletableFuture<RawDocument>> coming = last || busy ? Optional.empty() : Optional.of(askAhead(next));
-        List<MigrationWriter.Moved> changes = changes(reply);
-        if (last
-                || busy
-                || changes.isEmpty()
-                || ++batchesSinceStored >= BATCHES_PER_POSITION
-                || !submit(changes, next)) {
-            settle();
+    @Override
+    protected void applyCloned(CloneBatch batch, CopyPosition position, boolean mayDefer) {
+        BsonDocument next = position.putInto(MigrationRecipientState.PULLING.applyTo(row));
+        List<CopiedChange> changes = batch.documents().stream()
+                .<CopiedChange>map(CopiedChange.Put::new)
+                .toList();
+        if (!mayDefer || changes.isEmpty() || ++batchesSinceStored >= BATCHES_PER_POSITION || !submit(changes, next)) {
+            flush();
             apply(changes, next);
             batchesSinceStored = 0;
         }
         count(changes, ShardCount.DOCUMENTS_CLONED, ShardCount.BYTES_CLONED);
-        // Only now: if this page was not applied, it is what must be asked for next.
-        ahead = coming;
-        if (busy) {
-            parts.load().rest(began);
-        }
     }
 
-    private boolean submit(List<MigrationWriter.Moved> changes, BsonDocument next) {
+    private boolean submit(List<CopiedChange> changes, BsonDocument next) {
         // One batch waits behind the one that commits. In a capped collection it could overtake a refused one.
         int queued = request.options.containsKey("capped") ? 0 : 1;
         Optional<MigrationWriter.Pending> batch = new MigrationWriter(parts.writes())
@@ -347,71 +275,25 @@ final class MigrationRecipient {
         return new MigrationWriter.Target(namespace(), request.plan.uuid(), request.range);
     }
 
-    private CompletableFuture<RawDocument> askAhead(BsonDocument behind) {
-        CompletableFuture<RawDocument> coming = new CompletableFuture<>();
-        Thread ignored = Thread.ofVirtual().name("page of " + request.plan.id()).start(() -> {
-            try {
-                coming.complete(ask(behind));
-            } catch (RuntimeException e) {
-                coming.completeExceptionally(e);
-            }
-        });
-        return coming;
-    }
-
-    /** The page that was asked for ahead, or that after what is stored. If it fails, it is asked for again. */
-    private RawDocument next() {
-        Optional<CompletableFuture<RawDocument>> coming = ahead;
-        ahead = Optional.empty();
-        if (coming.isEmpty()) {
-            return ask(row);
-        }
-        try {
-            return coming.get().join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof CommandException known ? known : e;
-        }
-    }
-
-    private RawDocument ask(BsonDocument behind) {
-        BsonDocument command = new MovePageRequest(
-                        request.plan.id(),
-                        Optional.ofNullable(behind.get("after")).map(BsonValue::asBinary))
-                .toBson();
-
-        return parts.call(request.donor, command, asking);
-    }
-
-    private void rows() {
-        boolean drained = MigrationRecipientState.of(row) == MigrationRecipientState.DRAINED;
-        BsonDocument command = new MoveRowsRequest(
-                        request.plan.id(), row.getInt64("upTo").getValue(), OplogBatch.skip(row), drained, documents)
-                .toBson();
-        RawDocument reply = parts.call(request.donor, command, asking);
-        List<MigrationWriter.Moved> changes = changes(reply);
-        long upTo = reply.get("upTo").asInt64().getValue();
-        // Before the rows: with them their place is stored, and they are not asked for again.
-        SessionIntake.merge(parts, reply, Optional.empty());
-        long blockedAt = reply.get("blockedAt").asInt64().getValue();
+    @Override
+    protected void applyChanges(CatchUpBatch batch, CopyPosition next) {
         // Later changes come from writes outside the range. Applying them would leave DRAINED while the donor commits,
         // and a refresh at that moment would take over the range without its counters.
-        boolean complete = blockedAt >= 0 && row.getInt64("upTo").getValue() >= blockedAt;
-        if (!changes.isEmpty() && !complete) {
-            BsonDocument next = MigrationRecipientState.PULLING.applyTo(row);
-            OplogBatch.advance(next, reply);
-            apply(changes, next);
-            count(changes, ShardCount.DOCUMENTS_FOLLOWED, ShardCount.BYTES_FOLLOWED);
+        boolean complete = batch.blockedAt() >= 0 && position().upTo() >= batch.blockedAt();
+        if (!batch.changes().isEmpty() && !complete) {
+            apply(batch.changes(), next.putInto(MigrationRecipientState.PULLING.applyTo(row)));
+            count(batch.changes(), ShardCount.DOCUMENTS_FOLLOWED, ShardCount.BYTES_FOLLOWED);
         } else {
-            // A place without changes need not be stored: following it again gives the same.
-            OplogBatch.advance(row, reply);
+            // Reading these entries again would change nothing, so the position is not stored.
+            row = next.putInto(row);
         }
-        if (blockedAt >= 0 && upTo >= blockedAt && MigrationRecipientState.of(row) != MigrationRecipientState.DRAINED) {
+        if (batch.reachesCriticalSection() && !isDrained()) {
             markDrained();
         }
     }
 
-    private void apply(List<MigrationWriter.Moved> changes, BsonDocument next) {
-        List<MigrationWriter.Moved> remaining = changes;
+    private void apply(List<CopiedChange> changes, BsonDocument next) {
+        List<CopiedChange> remaining = changes;
         do {
             MigrationWriter.Applied written = new MigrationWriter(parts.writes())
                     .apply(
@@ -430,10 +312,10 @@ final class MigrationRecipient {
     }
 
     /** Counts received changes. As in MongoDB, a deletion counts as a document. */
-    private void count(List<MigrationWriter.Moved> changes, ShardCount documentCount, ShardCount byteCount) {
+    private void count(List<CopiedChange> changes, ShardCount documentCount, ShardCount byteCount) {
         long bytes = 0;
-        for (MigrationWriter.Moved change : changes) {
-            if (change instanceof MigrationWriter.Moved.Put(var document)) {
+        for (CopiedChange change : changes) {
+            if (change instanceof CopiedChange.Put(var document)) {
                 bytes += document.size();
             }
         }
@@ -459,19 +341,5 @@ final class MigrationRecipient {
             parts.counters()
                     .add(ShardCount.RECIPIENT_BLOCKED_MILLIS, (parts.clock().nanos() - drainedNanos) / 1_000_000);
         }
-    }
-
-    private static List<MigrationWriter.Moved> changes(RawDocument reply) {
-        List<MigrationWriter.Moved> changes = new ArrayList<>();
-        RawCursor each = reply.find("docs").document().cursor();
-        while (each.next()) {
-            RawDocument change = each.document();
-            RawCursor document = change.find("d");
-            changes.add(
-                    document == null
-                            ? new MigrationWriter.Moved.Delete(change.get("i"))
-                            : new MigrationWriter.Moved.Put(document.document()));
-        }
-        return changes;
     }
 }

@@ -84,12 +84,15 @@ public final class Mover implements AutoCloseable {
                         .handle(this::receive),
                 CommandSpec.internal(MovePageRequest.NAME, CommandRequirements.Kind.CONTROL, MovePageRequest::parse)
                         .handleRaw((request, _) ->
-                                feed(request.plan()).page(request.after().map(BsonBinary::getData))),
+                                feed(request.plan()).documents(request.after()).toRaw()),
                 CommandSpec.internal(MoveRowsRequest.NAME, CommandRequirements.Kind.CONTROL, MoveRowsRequest::parse)
-                        .handleRaw((request, operation) -> feed(request.plan()).rows(request, operation)),
+                        .handleRaw((request, operation) ->
+                                feed(request.plan()).changes(request, operation).toRaw()),
                 CommandSpec.internal(
                                 MoveSessionsRequest.NAME, CommandRequirements.Kind.CONTROL, MoveSessionsRequest::parse)
-                        .handleRaw((request, _) -> feed(request.plan()).sessions(request.afterRecord())),
+                        .handleRaw((request, _) -> feed(request.plan())
+                                .sessions(request.afterRecord())
+                                .toRaw()),
                 CommandSpec.internal(
                                 ReceiveFailedRequest.NAME,
                                 CommandRequirements.Kind.CONTROL,

@@ -4,24 +4,25 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.node.change.OplogRow;
+import io.ostraka.node.migration.CopiedChange;
 import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.View;
+import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
-import org.bson.BsonDocument;
-import org.bson.BsonInt32;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /** A size-limited batch of changes to one collection, which a migration or resharding donor sends to a recipient. */
 @NullMarked
 public final class OplogBatch {
-    private static final String SKIP = "skip";
 
     private final SessionFeed.OfRows sessions;
-    private final RawBuilder reply = new RawBuilder(4096).openArray("docs");
-    private int count;
+    private final List<CopiedChange> changes = new ArrayList<>();
+    private int bytes;
     private long upTo;
     private int skip;
     private boolean more;
@@ -37,7 +38,7 @@ public final class OplogBatch {
      * @param skip the number of entries at time {@code after + 1} that earlier batches covered
      * @param translator receives each write to the collection, except those of migrations, and adds what the recipient needs
      */
-    public static OplogBatch read(
+    static OplogBatch read(
             View view,
             UUID collection,
             long after,
@@ -54,14 +55,14 @@ public final class OplogBatch {
             long time = after;
             for (Optional<OplogRow> next = reader.next(); next.isPresent(); next = reader.next()) {
                 OplogRow entry = next.get();
-                boolean full = batch.reply.size() + batch.sessions.bytes() >= limits.rowsBytes()
-                        || scanned >= limits.rowsScanned();
+                boolean full =
+                        batch.bytes + batch.sessions.bytes() >= limits.rowsBytes() || scanned >= limits.rowsScanned();
                 if (full && entry.time() != time) {
                     batch.upTo = time;
                     batch.more = true;
                     return batch;
                 }
-                if (maySplit && batch.count > 0 && batch.reply.size() >= limits.rowsBytes()) {
+                if (maySplit && batch.bytes >= limits.rowsBytes()) {
                     batch.upTo = time - 1;
                     batch.skip = entry.number();
                     batch.more = true;
@@ -90,12 +91,14 @@ public final class OplogBatch {
 
     /** Adds an inserted or updated document. */
     public void put(RawDocument document) {
-        reply.openDocument(Integer.toString(count++)).put("d", document).close();
+        changes.add(new CopiedChange.Put(document.compact()));
+        bytes += document.size();
     }
 
     /** Adds a deletion by {@code _id}. */
     public void delete(BsonValue id) {
-        reply.openDocument(Integer.toString(count++)).put("i", id).close();
+        changes.add(new CopiedChange.Delete(id));
+        bytes += new RawBuilder(64).put("i", id).size();
     }
 
     /** Adds the session record if the entry belongs to a retryable write. */
@@ -103,47 +106,7 @@ public final class OplogBatch {
         header.statement().ifPresent(statement -> sessions.add(statement.lsid()));
     }
 
-    public boolean isEmpty() {
-        return count == 0 && sessions.bytes() == 0;
-    }
-
-    /** The number of changes. */
-    public int count() {
-        return count;
-    }
-
-    /** The time up to which the oplog was read. */
-    public long upTo() {
-        return upTo;
-    }
-
-    /** Whether a limit ended the batch before the end of the oplog. */
-    public boolean hasMore() {
-        return more;
-    }
-
-    public boolean endsInsideTransaction() {
-        return skip > 0;
-    }
-
-    /** Ends the batch and returns {@code {docs, sessions, upTo, skip}}, to which the caller may add fields. */
-    public RawBuilder finish() {
-        reply.close();
-        sessions.putInto(reply);
-        return reply.put("upTo", upTo).put(SKIP, skip);
-    }
-
-    /** Copies the position at which a batch ended into a recipient's progress document. */
-    public static void advance(BsonDocument progress, RawDocument reply) {
-        progress.put("upTo", reply.get("upTo"));
-        progress.remove(SKIP);
-        if (reply.get(SKIP) instanceof BsonInt32 entries && entries.getValue() > 0) {
-            progress.put(SKIP, entries);
-        }
-    }
-
-    /** Returns how many entries of a split transaction a progress document covers. */
-    public static int skip(BsonDocument progress) {
-        return progress.getInt32(SKIP, new BsonInt32(0)).getValue();
+    CatchUpBatch finish(long blockedAt) {
+        return new CatchUpBatch(changes, sessions.records(), upTo, skip, more, blockedAt);
     }
 }

@@ -1,6 +1,5 @@
 package io.ostraka.sharding.mover;
 
-import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -8,10 +7,10 @@ import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.SessionRecord;
+import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,13 +31,8 @@ public final class SessionFeed {
         this.collection = collection;
     }
 
-    /**
-     * Those there are now, in the order they are stored: {@code {sessions: [{} ...], after: BinData?, done: bool}}. Those
-     * that change later come with the rows.
-     *
-     * @param after where the last answer ended
-     */
-    public RawDocument page(Optional<RecordId> after) {
+    /** Returns the next records in storage order. Later changes to them are sent with the oplog entries. */
+    SessionBatch batchAfter(Optional<RecordId> after) {
         List<RawDocument> records = new ArrayList<>();
         int bytes = 0;
         Optional<RecordId> last = Optional.empty();
@@ -64,19 +58,7 @@ public final class SessionFeed {
                 }
             }
         }
-        RawBuilder reply = new RawBuilder(bytes + 4096);
-        put(reply, records);
-        last.ifPresent(id -> reply.put("after", new BsonBinary(id.toByteArray())));
-        return reply.put("done", !on).build();
-    }
-
-    private static void put(RawBuilder reply, Collection<RawDocument> sessions) {
-        reply.openArray("sessions");
-        int place = 0;
-        for (RawDocument session : sessions) {
-            reply.put(Integer.toString(place++), session);
-        }
-        reply.close();
+        return new SessionBatch(records, last.map(id -> new BsonBinary(id.toByteArray())), !on);
     }
 
     private RawDocument whole(SessionRecord record) {
@@ -110,9 +92,8 @@ public final class SessionFeed {
             return bytes;
         }
 
-        /** Adds them to an answer as {@code sessions: [{} ...]}. */
-        public void putInto(RawBuilder reply) {
-            put(reply, sessions.values());
+        List<RawDocument> records() {
+            return List.copyOf(sessions.values());
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.ostraka.sharding.mover;
 
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.write.SessionRecord;
@@ -18,17 +17,11 @@ public final class SessionIntake {
 
     private SessionIntake() {}
 
-    /**
-     * Unites them with those that are here.
-     *
-     * @param reply has them as {@code sessions: [{} ...]}
-     * @param also a collection they concern from now on, as well
-     */
-    public static void merge(MoverParts parts, RawDocument reply, Optional<UUID> also) {
+    /** Merges them with this shard's records, and adds {@code also} to the collections that each has written. */
+    static void merge(MoverParts parts, List<RawDocument> received, Optional<UUID> also) {
         List<SessionRecord> records = new ArrayList<>();
-        RawCursor each = reply.find("sessions").document().cursor();
-        while (each.next()) {
-            SessionRecord record = SessionRecord.of(each.document());
+        for (RawDocument each : received) {
+            SessionRecord record = SessionRecord.of(each);
             records.add(also.map(uuid -> concerning(record, uuid)).orElse(record));
             if (records.size() == SESSIONS_AT_ONCE) {
                 new SessionWriter(parts.writes()).merge(records, parts.operation("receive"));

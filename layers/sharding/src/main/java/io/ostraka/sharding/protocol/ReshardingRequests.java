@@ -4,10 +4,12 @@ import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.ReshardPlan;
+import io.ostraka.sharding.protocol.ReshardingReplies.DonateReply;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +66,24 @@ public final class ReshardingRequests {
     public record ReshardReceiveRequest(
             ReshardPlan plan, List<Donor> donors, long documents, long bytes, BsonDocument options, BsonArray indexes) {
         public static final String NAME = "_shardsvrReshardReceive";
+
+        /** Creates the request for one recipient, whose share of the data is estimated from its number of chunks. */
+        public static ReshardReceiveRequest of(ReshardPlan plan, List<DonateReply> donors, ShardId recipient) {
+            long chunks = plan.parts().stream()
+                    .filter(part -> part.shard().equals(recipient))
+                    .count();
+            return new ReshardReceiveRequest(
+                    plan,
+                    donors.stream().map(DonateReply::donor).toList(),
+                    donors.stream().mapToLong(DonateReply::documents).sum()
+                            * chunks
+                            / plan.parts().size(),
+                    donors.stream().mapToLong(DonateReply::bytes).sum()
+                            * chunks
+                            / plan.parts().size(),
+                    donors.getFirst().options(),
+                    donors.getFirst().indexes());
+        }
 
         public static ReshardReceiveRequest parse(Fields fields) {
             return new ReshardReceiveRequest(
@@ -235,14 +255,10 @@ public final class ReshardingRequests {
             after.ifPresent(value -> command.append("after", value));
             return command;
         }
-
-        public Optional<RecordId> afterRecord() {
-            return after.map(position -> RecordId.of(position.getData()));
-        }
     }
 
-    /** Recipient to donor: fetches a batch of oplog entries. */
-    public record ReshardRowsRequest(UUID plan, ShardId to, long after, int skip) {
+    /** Recipient to donor: fetches a batch of oplog entries. It will never need those up to {@code stored}, unless that is 0. */
+    public record ReshardRowsRequest(UUID plan, ShardId to, long after, int skip, long stored) {
         public static final String NAME = "_shardsvrReshardRows";
 
         public static ReshardRowsRequest parse(Fields fields) {
@@ -250,13 +266,17 @@ public final class ReshardingRequests {
                     fields.own().asBinary().asUuid(),
                     new ShardId(fields.requiredString("to")),
                     fields.wholeNumber("after", 0),
-                    Math.toIntExact(fields.wholeNumber("skip", 0)));
+                    Math.toIntExact(fields.wholeNumber("skip", 0)),
+                    fields.wholeNumber("stored", 0));
         }
 
         public BsonDocument toBson() {
             BsonDocument command = new BsonDocument(NAME, new BsonBinary(plan))
                     .append("to", new BsonString(to.name()))
                     .append("after", new BsonInt64(after));
+            if (stored != 0) {
+                command.append("stored", new BsonInt64(stored));
+            }
             return skip == 0 ? command : command.append("skip", new BsonInt64(skip));
         }
     }
@@ -275,17 +295,21 @@ public final class ReshardingRequests {
         }
     }
 
-    /** A donor and the time after which recipients apply its oplog. */
-    public record Donor(ShardId shard, long t0) {
+    /** A donor, the time after which recipients apply its oplog and, for a revert, the ranges that it owns. */
+    public record Donor(ShardId shard, long t0, Optional<Ownership> ownership) {
         public static Donor parse(BsonValue value) {
             BsonDocument document = value.asDocument();
             return new Donor(
                     new ShardId(document.getString("shard").getValue()),
-                    document.getInt64("t0").getValue());
+                    document.getInt64("t0").getValue(),
+                    Optional.ofNullable(document.getDocument("ownership", null)).map(Ownership::of));
         }
 
         BsonDocument toBson() {
-            return new BsonDocument("shard", new BsonString(shard.name())).append("t0", new BsonInt64(t0));
+            BsonDocument document =
+                    new BsonDocument("shard", new BsonString(shard.name())).append("t0", new BsonInt64(t0));
+            ownership.ifPresent(owned -> document.append("ownership", owned.toBson()));
+            return document;
         }
     }
 

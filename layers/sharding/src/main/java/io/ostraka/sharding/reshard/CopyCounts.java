@@ -11,12 +11,12 @@ final class CopyCounts {
     private final LongAdder updates = new LongAdder();
     private final LongAdder deletes = new LongAdder();
 
-    void page(ReshardWriter.Written written, int size) {
+    void cloned(ReshardWriter.Written written, int size) {
         documents.add(written.inserted());
         bytes.add(size);
     }
 
-    void rows(ReshardWriter.Written written) {
+    void applied(ReshardWriter.Written written) {
         inserts.add(written.inserted());
         updates.add(written.updated());
         deletes.add(written.deleted());

@@ -6,14 +6,16 @@ import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
 import static io.ostraka.core.error.ErrorCode.RESHARDING_CRITICAL_SECTION_TIMEOUT;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
+import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
-import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.View;
 import io.ostraka.node.write.AtomicWrite;
@@ -21,6 +23,9 @@ import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.protocol.ReshardingReplies.BlockReply;
+import io.ostraka.sharding.protocol.ReshardingReplies.DonateReply;
+import io.ostraka.sharding.protocol.ReshardingRequests.Donor;
 import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.ReshardRows;
 import io.ostraka.sharding.shard.StoredRows;
@@ -35,7 +40,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
@@ -51,7 +55,7 @@ final class ReshardDonor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReshardDonor.class);
 
     private final MoverParts parts;
-    private final Map<UUID, Donated> known = new ConcurrentHashMap<>();
+    private final Map<UUID, DonorOperation> known = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
     ReshardDonor(MoverParts parts) {
@@ -96,14 +100,14 @@ final class ReshardDonor implements AutoCloseable {
     }
 
     /** What is served. @throws CommandException of another kind than USER if this shard gives nothing to the resharding */
-    Donated donated(UUID id) {
+    DonorOperation donated(UUID id) {
         return known.computeIfAbsent(id, _ -> {
             try (View view = parts.views().open()) {
                 ReshardPlan plan = ReshardRows.plan(row(view, id)
                         .orElseThrow(() ->
                                 HOST_UNREACHABLE.because("Resharding operation %s is unknown on this shard", id)));
                 parts.counters().reshards(plan.namespace());
-                return new Donated(plan);
+                return new DonorOperation(plan);
             }
         });
     }
@@ -112,49 +116,67 @@ final class ReshardDonor implements AutoCloseable {
         return new KeyRange(key.lowest(), key.highest());
     }
 
-    /**
-     * Fixes T0 if this shard owns anything: from here on the oplog holds whatever pages may miss.
-     *
-     * @return {@code {donor: false}} or {@code {donor: true, t0, documents, bytes, options, indexes}}
-     */
-    BsonDocument donate(ReshardPlan plan, Operation operation) {
-        var unused = parts.refresher().refresh(plan.namespace(), operation);
+    /** Becomes a donor if this shard owns chunks. From then on the oplog keeps what the clone may miss. */
+    Optional<DonateReply> donate(ReshardPlan plan, ShardId self, Operation operation) {
+        if (plan.reversal().isPresent()
+                && !DataFormat.REVERSIBLE_RESHARDING.isAllowedIn(
+                        parts.writes().format().getAsInt())) {
+            throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
+                    "Shard '%s' does not support reversible resharding yet. Finish the upgrade with setFeatureCompatibilityVersion.",
+                    self);
+        }
+        var _ = parts.refresher().refresh(plan.namespace(), operation);
         return new AtomicWrite(parts.writes()).run(List.of(ReshardRows.DONORS), List.of(), operation, evaluation -> {
-            Optional<CollectionEntry> entry = evaluation
-                    .view()
-                    .find(plan.namespace())
-                    .filter(found -> found.uuid().equals(plan.uuid())
-                            && found.ownership()
-                                    .filter(owned ->
-                                            owned.version().generation().equals(plan.generation())
-                                                    && !owned.owned().isEmpty())
-                                    .isPresent());
-            if (entry.isEmpty()) {
-                return new BsonDocument("donor", BsonBoolean.FALSE);
+            Optional<DonateReply> reply = describe(plan, self, evaluation.view());
+            if (reply.isPresent() && row(evaluation.view(), plan.id()).isEmpty()) {
+                evaluation.put(
+                        ReshardRows.DONORS,
+                        ReshardRows.donor(plan, reply.get().donor().t0()));
             }
-            BsonDocument row = row(evaluation.view(), plan.id()).orElseGet(() -> begin(evaluation, plan));
-            Totals totals = evaluation.view().totals(entry.get());
-            return shape(plan, entry.get())
-                    .append("donor", BsonBoolean.TRUE)
-                    .append("t0", row.get("t0"))
-                    .append("documents", new BsonInt64(totals.owned()))
-                    .append("bytes", new BsonInt64(totals.ownedBytes()));
+            return reply;
         });
     }
 
-    private static BsonDocument begin(AtomicWrite.Evaluation evaluation, ReshardPlan plan) {
-        BsonDocument row = new BsonDocument("_id", new BsonBinary(plan.id()))
-                .append("ns", new BsonString(plan.namespace().toString()))
-                .append("plan", plan.toBson())
-                .append("state", ReshardDonorState.FOLLOWING.toBson())
-                .append("attempt", new BsonInt32(0))
-                .append("t0", new BsonInt64(evaluation.view().time()));
-        evaluation.put(ReshardRows.DONORS, row);
-        return row;
+    /** Describes this shard's part of the collection, if it owns chunks. */
+    static Optional<DonateReply> describe(ReshardPlan plan, ShardId self, View view) {
+        long start = row(view, plan.id())
+                .map(state -> state.getInt64("t0").getValue())
+                .orElse(view.time());
+        return view.find(plan.namespace())
+                .filter(found -> found.uuid().equals(plan.uuid())
+                        && found.ownership()
+                                .filter(owned -> owned.version().generation().equals(plan.generation())
+                                        && !owned.owned().isEmpty())
+                                .isPresent())
+                .map(collection -> new DonateReply(
+                        new Donor(self, start, collection.ownership().filter(_ -> plan.isRevert())),
+                        view.totals(collection).owned(),
+                        view.totals(collection).ownedBytes(),
+                        collection.options(),
+                        plan.isRevert() ? new BsonArray() : indexesOfCopy(plan, collection)));
     }
 
-    /** What the copy is made from: the same options and indexes, and one for the new key. */
-    private static BsonDocument shape(ReshardPlan plan, CollectionEntry entry) {
+    /** Lets the oplog be truncated up to the position that all recipients have stored. */
+    void acknowledge(UUID id, ShardId recipient, long stored) {
+        donated(id)
+                .acknowledge(recipient, stored)
+                .ifPresent(earliest -> new AtomicWrite(parts.writes())
+                        .run(
+                                List.of(ReshardRows.DONORS),
+                                List.of(),
+                                parts.operation("reshardCollection"),
+                                evaluation -> {
+                                    row(evaluation.view(), id)
+                                            .filter(state ->
+                                                    state.getInt64("t0").getValue() < earliest)
+                                            .ifPresent(state -> evaluation.put(
+                                                    ReshardRows.DONORS, state.append("t0", new BsonInt64(earliest))));
+                                    return null;
+                                }));
+    }
+
+    /** Returns the collection's indexes, and one for the new key. */
+    private static BsonArray indexesOfCopy(ReshardPlan plan, CollectionEntry entry) {
         if (entry.indexes().stream().anyMatch(index -> !index.isReady())) {
             throw BACKGROUND_OPERATION_IN_PROGRESS_FOR_NAMESPACE.because(
                     "Cannot reshard '%s' during an index build. Retry when the build finishes.", plan.namespace());
@@ -173,18 +195,16 @@ final class ReshardDonor implements AutoCloseable {
                         || index.definition().supports(plan.key()))
                 .forEach(index -> indexes.add(index.definition().toDocument().toBson()));
         missing.forEach(index -> indexes.add(index.toDocument().toBson()));
-        return new BsonDocument("options", entry.options()).append("indexes", indexes);
+        return indexes;
     }
 
     /**
-     * Makes writers wait, and waits until none is at work.
+     * Blocks writes and waits for running ones, or throws ReshardingCriticalSectionTimeout.
      *
-     * @param millis after which they are let go again, unless it was decided by then
-     * @return {@code {at: time of the last row, documents, bytes, hashes}}
-     * @throws CommandException 342 if it takes too long, or was asked for too late
+     * @param millis the time after which writes resume, unless the coordinator has decided to commit
      */
-    BsonDocument block(UUID id, int attempt, long millis, Operation operation) {
-        Donated donated = donated(id);
+    BlockReply block(UUID id, int attempt, long millis, Operation operation) {
+        DonorOperation donated = donated(id);
         Deadline bound = Deadline.in(parts.clock(), millis);
         long began = parts.clock().nanos();
         boolean isNew = change(
@@ -216,7 +236,7 @@ final class ReshardDonor implements AutoCloseable {
         try (View view = parts.views().open()) {
             CollectionEntry entry = view.catalog().find(donated.plan().uuid()).orElseThrow(ReshardDonor::late);
             donated.blockAt(view.time());
-            return view.totals(entry).ownedSum().putInto(new BsonDocument("at", new BsonInt64(view.time())));
+            return new BlockReply(view.time(), view.totals(entry).ownedSum());
         }
     }
 
@@ -233,7 +253,7 @@ final class ReshardDonor implements AutoCloseable {
 
     /** Stores a new state together with what it means for the collection. @return false if that was so already */
     private boolean change(
-            Donated donated,
+            DonorOperation donated,
             Operation operation,
             UnaryOperator<BsonDocument> state,
             UnaryOperator<Ownership> ownership) {
@@ -276,7 +296,7 @@ final class ReshardDonor implements AutoCloseable {
 
     /** Writers and readers go on, and no late news of this attempt is obeyed any more. */
     void unblock(UUID id, int attempt, Operation operation) {
-        Donated donated = donated(id);
+        DonorOperation donated = donated(id);
         boolean unused =
                 change(donated, operation, row -> unblocked(row, attempt), owned -> owned.release(all(owned.key())));
         donated.blockAt(-1);
@@ -296,7 +316,7 @@ final class ReshardDonor implements AutoCloseable {
 
     private void unblockQuietly(UUID id, int attempt) {
         try {
-            Donated donated = donated(id);
+            DonorOperation donated = donated(id);
             boolean unblocked = change(
                     donated,
                     parts.operation("reshardCollection"),
@@ -323,18 +343,18 @@ final class ReshardDonor implements AutoCloseable {
             stored = row(view, plan.id());
         }
         if (stored.isPresent()) {
-            Donated donated = donated(plan.id());
+            DonorOperation donated = donated(plan.id());
             boolean unused = change(
                     donated,
                     operation,
                     row -> next(row, ReshardDonorState.FOLLOWING, Integer.MAX_VALUE),
-                    owned -> owned.release(all(owned.key())));
+                    owned -> owned.release(all(owned.key())).withRetainedKey(Optional.empty()));
             new AtomicWrite(parts.writes()).run(List.of(ReshardRows.DONORS), List.of(), operation, evaluation -> {
                 boolean gone = evaluation.delete(ReshardRows.DONORS, new BsonBinary(plan.id()));
                 return gone;
             });
         }
-        Optional<Donated> gone = Optional.ofNullable(known.remove(plan.id()));
+        Optional<DonorOperation> gone = Optional.ofNullable(known.remove(plan.id()));
         if (stored.isEmpty()) {
             // The copy is in its place, since a moment ago.
             gone.ifPresent(donated -> donated.blockedSince()

@@ -1,24 +1,20 @@
 package io.ostraka.sharding.reshard;
 
-import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
-
-import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRanges;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.View;
-import io.ostraka.sharding.mover.CloneBatchSize;
+import io.ostraka.sharding.mover.CopyFeed;
 import io.ostraka.sharding.mover.MoverParts;
 import io.ostraka.sharding.mover.OplogBatch;
-import io.ostraka.sharding.mover.SessionFeed;
+import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
+import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
 import io.ostraka.storage.RecordScan;
 import io.ostraka.storage.RecordStore;
 import java.util.List;
@@ -26,147 +22,100 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.bson.BsonBinary;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
-/**
- * What a donor of a resharding serves to one recipient: pages of the documents that will be its own, each from a fresh
- * View, and the rows of the oplog since T0. A row says what has become of a document: {@code {d: document}} where it is the
- * recipient's, {@code {i: _id}} where it is not, whether it was before or not.
- */
-final class ReshardFeed {
+/** Serves one resharding recipient the documents that the new shard key assigns to it. */
+@NullMarked
+final class ReshardFeed extends CopyFeed {
+    /** A retained layout can be idle for days, with one request open for each pair of shards. */
+    private static final long RETAINED_POLL_MILLIS = 1_000;
+
     private final MoverParts parts;
-    private final Donated donated;
+    private final DonorOperation donor;
+    private final ShardId recipient;
     private final KeyRanges ranges;
-    private final CloneBatchSize batchSize;
-    private final SessionFeed sessions;
 
-    ReshardFeed(MoverParts parts, Donated donated, ShardId recipient) {
+    ReshardFeed(MoverParts parts, DonorOperation donor, ShardId recipient) {
+        super(parts, donor.plan().namespace(), donor.plan().uuid());
         this.parts = parts;
-        this.donated = donated;
-        this.batchSize = donated.batchSize(recipient);
-        this.ranges = donated.rangesOf(recipient);
-        this.sessions = new SessionFeed(parts, donated.plan().uuid());
+        this.donor = donor;
+        this.recipient = recipient;
+        ranges = donor.rangesOf(recipient);
     }
 
-    RawDocument sessions(Optional<RecordId> after) {
-        return sessions.page(after);
+    CloneBatch documents(Optional<BsonBinary> after) {
+        return cloneBatch(after, donor.batchSize(recipient));
     }
 
-    private CollectionEntry collection(View view) {
-        return view.catalog()
-                .find(donated.plan().uuid())
-                .orElseThrow(() -> NAMESPACE_NOT_FOUND.because(
-                        "'%s' was dropped while it was resharded",
-                        donated.plan().namespace()));
+    CatchUpBatch changes(long after, int skip, Operation operation) {
+        Deadline poll = operation
+                .deadline()
+                .atMost(
+                        donor.plan().isRevert()
+                                ? RETAINED_POLL_MILLIS
+                                : parts.limits().pollMillis());
+        return awaitChanges(
+                after, skip, poll, batch -> batch.blockedAt() > after && batch.reachesCriticalSection(), operation);
     }
 
-    /**
-     * The next page in the order of records: {@code {docs: [{d} ...], after: BinData?, done: bool, busy: bool}}; busy as in a move.
-     *
-     * @param after where the last page ended
-     */
-    RawDocument page(Optional<RecordId> after) {
-        ShardKey key = donated.plan().key();
-        boolean busy = parts.load().isBusy();
-        int size = batchSize.next(parts.limits().pageBytes(busy), parts.clock().nanos());
-        RawBuilder reply = new RawBuilder(size + 4096).openArray("docs");
-        Optional<RecordId> last = Optional.empty();
-        boolean on = true;
-        try (View view = parts.views().open()) {
-            CollectionEntry entry = collection(view);
-            RecordStore store = new RecordStore(entry.ident());
-            int count = 0;
-            int scanned = 0;
-            boolean ownsAll = view.hasNoOrphans(entry);
-            try (RecordScan records = new RecordScan(
-                    view.store(), store, after.map(RecordId::number).orElse(0L))) {
-                while (reply.size() < size && scanned++ < parts.limits().rowsScanned()) {
-                    byte[] next = records.next();
-                    if (next == null) {
-                        on = false;
-                        break;
-                    }
-                    last = Optional.of(records.id());
-                    RawDocument document = RawDocument.of(next);
-                    if ((ownsAll || View.owns(entry, document)) && ranges.contains(key.keyOf(document))) {
-                        reply.openDocument(Integer.toString(count++))
-                                .put("d", document)
-                                .close();
-                    }
+    /** Scans in RecordId order. */
+    @Override
+    protected boolean scan(View view, CollectionEntry collection, Optional<byte[]> after, Collector batch) {
+        boolean ownsAll = view.hasNoOrphans(collection);
+        try (RecordScan records = new RecordScan(
+                view.store(),
+                new RecordStore(collection.ident()),
+                after.map(position -> RecordId.of(position).number()).orElse(0L))) {
+            for (int scanned = 0; scanned < parts.limits().rowsScanned(); scanned++) {
+                byte[] next = records.next();
+                if (next == null) {
+                    return true;
+                }
+                Optional<RawDocument> selected = Optional.of(RawDocument.of(next))
+                        .filter(document -> (ownsAll || View.owns(collection, document)) && isForRecipient(document));
+                if (!batch.add(records.id().toByteArray(), selected)) {
+                    break;
                 }
             }
-        }
-        reply.close().put("done", !on).put("busy", busy);
-        last.ifPresent(id -> reply.put("after", new BsonBinary(id.toByteArray())));
-        return reply.build();
-    }
-
-    /**
-     * The next rows: {@code {docs: [{d} | {i} ...], sessions: [{} ...], upTo: time, more: b}}. Waits a little for the first one, and
-     * not beyond the time at which writers were blocked.
-     */
-    RawDocument rows(long after, int skip, Operation operation) {
-        Deadline poll = operation.deadline().atMost(parts.limits().pollMillis());
-        long from = after;
-        while (true) {
-            CompletableFuture<Void> ring = donated.bell().next();
-            OplogBatch batch = batch(from, from == after ? skip : 0);
-            boolean isLast = donated.blockedAt() > after && batch.upTo() >= donated.blockedAt();
-            if (!batch.isEmpty() || isLast || poll.hasPassed()) {
-                return batch.finish().put("more", batch.hasMore()).build();
-            }
-            // Nothing up to there concerns the resharding, so it need not be read again.
-            from = batch.upTo();
-            CompletableFuture<?> news =
-                    CompletableFuture.anyOf(ring, parts.views().progress().reaches(batch.upTo() + 1));
-            boolean unused = operation.waitFor(news, poll.nanosLeft());
+            return false;
         }
     }
 
-    private OplogBatch batch(long after, int skip) {
-        try (View view = parts.views().open()) {
-            CollectionEntry entry = collection(view);
-            return OplogBatch.read(
-                    view,
-                    entry.uuid(),
-                    after,
-                    skip,
-                    sessions,
-                    parts,
-                    (batch, row) -> add(batch, row, equal(view, entry, row)));
+    /** An entry does not show the document's previous value of the new key, so all other recipients get a deletion. */
+    @Override
+    protected void translate(View view, CollectionEntry collection, OplogRow entry, OplogBatch batch) {
+        BsonValue id = entry.header().documentKey().orElseThrow().get("_id");
+        // Migrations can bring two documents with one _id to a shard. A deletion must not remove both from the copy.
+        List<Lookup.Found> current = Lookup.isUnique(collection)
+                ? List.of()
+                : Lookup.all(view, collection, collection.collation().key(id));
+        if (current.size() > 1) {
+            throw RecipientOperation.sameId(donor.plan().namespace(), id);
         }
-    }
-
-    /**
-     * The other document that may have the {@code _id} of a row. Rows name documents by it, and where it is not the shard key
-     * moves may have brought two of one together here.
-     *
-     * @throws CommandException 11000 if there are two
-     */
-    private Optional<RawDocument> equal(View view, CollectionEntry entry, OplogRow row) {
-        if (Lookup.isUnique(entry)) {
-            return Optional.empty();
-        }
-        BsonValue id = row.header().documentKey().orElseThrow().get("_id");
-        List<Lookup.Found> all = Lookup.all(view, entry, entry.collation().key(id));
-        if (all.size() > 1) {
-            throw ReshardReceipt.sameId(donated.plan().namespace(), id);
-        }
-        return all.stream().map(Lookup.Found::document).findFirst();
-    }
-
-    /** @param now what there is of its {@code _id}, where it may be another document: of what has changed since there are more rows */
-    private void add(OplogBatch batch, OplogRow row, Optional<RawDocument> now) {
-        OplogRow.Header header = row.header();
-        batch.addSession(header);
-        if (row.after().filter(this::isIn).isPresent()) {
-            batch.put(row.after().get());
+        batch.addSession(entry.header());
+        Optional<RawDocument> written = entry.after().filter(this::isForRecipient);
+        if (written.isPresent()) {
+            batch.put(written.get());
         } else {
-            batch.delete(header.documentKey().orElseThrow().get("_id"));
-            now.filter(this::isIn).ifPresent(batch::put);
+            batch.delete(id);
+            current.stream()
+                    .map(Lookup.Found::document)
+                    .filter(this::isForRecipient)
+                    .forEach(batch::put);
         }
     }
 
-    private boolean isIn(RawDocument document) {
-        return ranges.contains(donated.plan().key().keyOf(document));
+    @Override
+    protected long blockedAt() {
+        return donor.blockedAt();
+    }
+
+    @Override
+    protected CompletableFuture<Void> nextChange() {
+        return donor.bell().next();
+    }
+
+    private boolean isForRecipient(RawDocument document) {
+        return ranges.contains(donor.plan().key().keyOf(document));
     }
 }

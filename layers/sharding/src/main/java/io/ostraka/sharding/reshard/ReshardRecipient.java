@@ -6,8 +6,6 @@ import static io.ostraka.core.error.ErrorCode.RESHARD_COLLECTION_ABORTED;
 import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.placement.KeyRanges;
-import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -18,6 +16,7 @@ import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.mover.MoverParts;
 import io.ostraka.sharding.protocol.Replies.ReshardingIsOpenReply;
+import io.ostraka.sharding.protocol.ReshardingReplies.ReceiveReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardingIsOpenRequest;
 import io.ostraka.sharding.remote.ShardClients;
@@ -32,22 +31,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.bson.BsonBinary;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
-import org.bson.BsonInt64;
-import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /** The reshardings this shard takes documents for. */
 final class ReshardRecipient implements AutoCloseable {
     /** How long a request waits for the streams to catch up before it says that they have not. */
-    private static final long LOOK_MILLIS = 1_000;
+    private static final long POLL_MILLIS = 1_000;
     /** How long one waits for another that begins the same. */
     private static final long BEGINNING_NANOS = 30_000_000_000L;
 
     private final MoverParts parts;
     private final Supplier<Optional<ShardIdentity>> identity;
-    private final Map<UUID, ReshardReceipt> receipts = new ConcurrentHashMap<>();
+    private final Map<UUID, RecipientOperation> copies = new ConcurrentHashMap<>();
     /** Held while one begins or ends. */
     private final ReentrantLock beginning = new ReentrantLock();
 
@@ -56,7 +52,7 @@ final class ReshardRecipient implements AutoCloseable {
         this.identity = identity;
     }
 
-    private ShardId self() {
+    ShardId self() {
         return identity.get().orElseThrow().shard();
     }
 
@@ -64,21 +60,13 @@ final class ReshardRecipient implements AutoCloseable {
         return StoredRows.get(view, ReshardRows.RECIPIENTS, new BsonBinary(id));
     }
 
-    /**
-     * Begins to take what the donors have, where that was not begun, and waits a little until all but a few rows are here.
-     *
-     * @return {@code {caughtUp, documents, bytes}}
-     */
-    BsonDocument receive(ReshardReceiveRequest request, Operation operation) {
-        ReshardReceipt receipt = receipts.get(request.plan().id());
-        if (receipt == null || !receipt.isRunning()) {
-            receipt = begin(request, operation);
+    /** Starts or resumes the copy if it is not running, and waits briefly for it to catch up. */
+    ReceiveReply receive(ReshardReceiveRequest request, Operation operation) {
+        RecipientOperation copy = copies.get(request.plan().id());
+        if (copy == null || !copy.isRunning()) {
+            copy = begin(request, operation);
         }
-        boolean caughtUp = receipt.awaitCaughtUp(Deadline.in(parts.clock(), LOOK_MILLIS), operation);
-        Totals totals = totals(request.plan());
-        return new BsonDocument("caughtUp", BsonBoolean.valueOf(caughtUp))
-                .append("documents", new BsonInt64(totals.documents()))
-                .append("bytes", new BsonInt64(totals.bytes()));
+        return new ReceiveReply(copy.awaitCaughtUp(Deadline.in(parts.clock(), POLL_MILLIS), operation));
     }
 
     private Totals totals(ReshardPlan plan) {
@@ -89,29 +77,29 @@ final class ReshardRecipient implements AutoCloseable {
 
     /** How far one is; nothing if it does not run here. */
     BsonDocument progress(UUID plan) {
-        return Optional.ofNullable(receipts.get(plan))
-                .map(ReshardReceipt::shown)
+        return Optional.ofNullable(copies.get(plan))
+                .map(RecipientOperation::progress)
                 .orElseGet(BsonDocument::new);
     }
 
     /** For {@code $currentOp}. */
     List<BsonDocument> shown() {
-        return receipts.values().stream()
-                .map(receipt -> {
-                    BsonDocument row = receipt.request()
+        return copies.values().stream()
+                .map(copy -> {
+                    BsonDocument row = copy.request()
                             .plan()
                             .shown("ReshardingRecipientService", parts.clock().wallMillis());
-                    row.putAll(receipt.shown());
+                    row.putAll(copy.progress());
                     return row;
                 })
                 .toList();
     }
 
-    private ReshardReceipt begin(ReshardReceiveRequest request, Operation operation) {
+    private RecipientOperation begin(ReshardReceiveRequest request, Operation operation) {
         ReshardPlan plan = request.plan();
         operation.awaitLock(beginning, BEGINNING_NANOS);
         try {
-            ReshardReceipt other = receipts.get(plan.id());
+            RecipientOperation other = copies.get(plan.id());
             if (other != null && other.isRunning()) {
                 return other;
             }
@@ -123,18 +111,20 @@ final class ReshardRecipient implements AutoCloseable {
             if (other != null) {
                 other.stop();
             }
-            make(request, operation);
-            ReshardReceipt receipt = new ReshardReceipt(parts, peers(), request, self());
-            receipts.put(plan.id(), receipt);
-            receipt.start();
-            return receipt;
+            if (!plan.isRevert()) {
+                createCopy(request, operation);
+            }
+            RecipientOperation copy = new RecipientOperation(parts, peers(), request, self());
+            copy.start();
+            copies.put(plan.id(), copy);
+            return copy;
         } finally {
             beginning.unlock();
         }
     }
 
     /** The shards at the addresses the config servers know. */
-    private ShardClients peers() {
+    ShardClients peers() {
         Map<ShardId, String> hosts = new ConcurrentHashMap<>();
         for (BsonValue shard : parts.config(new GetShardsRequest().toBson()).getArray("shards")) {
             ShardRow row = ShardRow.of(shard.asDocument());
@@ -143,7 +133,7 @@ final class ReshardRecipient implements AutoCloseable {
         return new ShardClients(parts.client(), shard -> hosts.getOrDefault(shard, ""));
     }
 
-    private void make(ReshardReceiveRequest request, Operation operation) {
+    private void createCopy(ReshardReceiveRequest request, Operation operation) {
         ReshardPlan plan = request.plan();
         Optional<CollectionEntry> left = parts.views()
                 .catalog()
@@ -152,22 +142,10 @@ final class ReshardRecipient implements AutoCloseable {
         if (left.isPresent()) {
             boolean unused = new CollectionWriter(parts.writes()).drop(plan.hidden(), operation);
         }
-        boolean unused = new CollectionWriter(parts.writes())
-                .create(
-                        plan.hidden(),
-                        new CollectionWriter.Definition(
-                                Optional.of(plan.newUuid()),
-                                request.options(),
-                                request.indexDefinitions(),
-                                Optional.of(Ownership.of(plan.key(), plan.versionBefore(), KeyRanges.NONE))),
-                        operation);
+        boolean unused = new CollectionWriter(parts.writes()).create(plan.hidden(), definition(request), operation);
         new AtomicWrite(parts.writes()).run(List.of(ReshardRows.RECIPIENTS), List.of(), operation, evaluation -> {
             if (row(evaluation.view(), plan.id()).isEmpty()) {
-                evaluation.put(
-                        ReshardRows.RECIPIENTS,
-                        new BsonDocument("_id", new BsonBinary(plan.id()))
-                                .append("ns", new BsonString(plan.namespace().toString()))
-                                .append("plan", plan.toBson()));
+                evaluation.put(ReshardRows.RECIPIENTS, ReshardRows.recipient(plan));
             }
             return null;
         });
@@ -181,13 +159,13 @@ final class ReshardRecipient implements AutoCloseable {
      * @throws io.ostraka.core.error.CommandException 342 if it takes longer
      */
     BsonDocument drain(UUID id, Map<ShardId, Long> at, long millis, Operation operation) {
-        ReshardReceipt receipt = receipts.get(id);
-        if (receipt == null) {
+        RecipientOperation copy = copies.get(id);
+        if (copy == null) {
             throw RESHARDING_CRITICAL_SECTION_TIMEOUT.because(
                     "Resharding operation %s is not running on this shard", id);
         }
-        receipt.awaitDrained(at, Deadline.in(parts.clock(), millis), operation);
-        return totals(receipt.request().plan()).all().putInto(new BsonDocument());
+        copy.awaitDrained(at, Deadline.in(parts.clock(), millis), operation);
+        return totals(copy.request().plan()).all().putInto(new BsonDocument());
     }
 
     /**
@@ -198,9 +176,9 @@ final class ReshardRecipient implements AutoCloseable {
     void forget(ReshardPlan plan, boolean committed, Operation operation) {
         operation.awaitLock(beginning, BEGINNING_NANOS);
         try {
-            ReshardReceipt receipt = receipts.remove(plan.id());
-            if (receipt != null) {
-                receipt.stop();
+            RecipientOperation copy = copies.remove(plan.id());
+            if (copy != null) {
+                copy.stop();
             }
             boolean isHere = parts.views()
                     .catalog()
@@ -230,6 +208,14 @@ final class ReshardRecipient implements AutoCloseable {
 
     @Override
     public void close() {
-        receipts.values().forEach(ReshardReceipt::stop);
+        copies.values().forEach(RecipientOperation::stop);
+    }
+
+    static CollectionWriter.Definition definition(ReshardReceiveRequest request) {
+        return new CollectionWriter.Definition(
+                Optional.of(request.plan().newUuid()),
+                request.options(),
+                request.indexDefinitions(),
+                Optional.of(request.plan().ownershipOfCopy()));
     }
 }

@@ -4,9 +4,14 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.node.view.View;
+import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.protocol.ReshardingReplies.DonateReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardBlockRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardDecideRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardDonateRequest;
@@ -20,39 +25,36 @@ import io.ostraka.sharding.protocol.ReshardingRequests.ReshardRowsRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardSampleRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardSessionsRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardUnblockRequest;
+import io.ostraka.sharding.protocol.TrialRequests.DescribeRequest;
+import io.ostraka.sharding.protocol.TrialRequests.TrialBatchRequest;
+import io.ostraka.sharding.protocol.TrialRequests.TrialRequest;
+import io.ostraka.sharding.protocol.VerificationRequests.Digest;
+import io.ostraka.sharding.protocol.VerificationRequests.DigestRequest;
+import io.ostraka.sharding.protocol.VerificationRequests.PinRequest;
+import io.ostraka.sharding.protocol.VerificationRequests.VerifyRequest;
+import io.ostraka.sharding.shard.ReshardRows;
 import io.ostraka.sharding.shard.ShardIdentity;
+import io.ostraka.sharding.shard.StoredRows;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 
-/**
- * The reshardings of one shard, out of it and to it, and the commands they need.
- *
- * <pre>
- * { _shardsvrReshardDonate: "db.coll", plan: {} }                       →  { donor, t0, documents, bytes, options, indexes }
- * { _shardsvrReshardReceive: "db.coll", plan: {}, donors: [{shard, t0} ...], options, indexes, documents, bytes }
- *                                                                      →  { caughtUp, documents, bytes }
- * { _shardsvrReshardBlock: uuid, attempt, millis }                      →  { at, documents, bytes, hashes }
- * { _shardsvrReshardDrain: uuid, at: [{shard, at} ...], millis }      →  { documents, bytes, hashes }
- * { _shardsvrReshardDecide: uuid, attempt }                             →  { }
- * { _shardsvrReshardUnblock: uuid, attempt }                            →  { }
- * { _shardsvrReshardForget: "db.coll", plan: {}, committed: bool }      →  { }
- * { _shardsvrReshardSessions: uuid, to: shard, after: BinData? }        →  see ReshardFeed   (recipient → donor)
- * { _shardsvrReshardPage: uuid, to: shard, after: BinData? }            →  see ReshardFeed   (recipient → donor)
- * { _shardsvrReshardRows: uuid, to: shard, after: time }                →  see ReshardFeed   (recipient → donor)
- * { _shardsvrReshardProgress: uuid }                                   →  { remainingOperationTimeEstimatedSecs ... }
- * { _shardsvrReshardSample: "db.coll", key, count }                     →  see KeySample
- * </pre>
- */
+/** A shard's resharding commands, as donor and as recipient. */
 public final class Resharder implements AutoCloseable {
     private final MoverParts parts;
     private final ReshardDonor donor;
     private final KeySample sample;
+    private final Map<UUID, CopyVerifier> verifiers = new ConcurrentHashMap<>();
     private final ReshardRecipient recipient;
 
     public Resharder(MoverParts parts, Supplier<Optional<ShardIdentity>> identity) {
@@ -66,20 +68,62 @@ public final class Resharder implements AutoCloseable {
     /** Begins to lead. */
     public void start() {
         Thread unused = Thread.ofVirtual().name("resharding").start(donor::start);
+        for (Namespace leftover : TrialClone.collections(parts)) {
+            // If this fails, the next primary tries again.
+            var _ = CompletableFuture.runAsync(() -> TrialClone.drop(parts, leftover), Thread::startVirtualThread);
+        }
     }
 
     public List<Command<?>> commands() {
         return List.of(
+                step(ReshardDonateRequest.NAME, ReshardDonateRequest::parse, (request, operation) -> {
+                    // After a failed revert, the next one must verify again.
+                    closeVerifier(request.plan());
+                    return reply(donor.donate(request.plan(), recipient.self(), operation));
+                }),
                 step(
-                        ReshardDonateRequest.NAME,
-                        ReshardDonateRequest::parse,
-                        (request, operation) -> donor.donate(request.plan(), operation)),
-                step(ReshardReceiveRequest.NAME, ReshardReceiveRequest::parse, recipient::receive),
+                        VerifyRequest.NAME,
+                        VerifyRequest::parse,
+                        (request, operation) ->
+                                verifier(request.plan()).verify(operation).toBson()),
+                step(
+                        PinRequest.NAME,
+                        PinRequest::parse,
+                        (request, _) -> verifier(request.plan()).pin()),
+                step(
+                        DigestRequest.NAME,
+                        DigestRequest::parse,
+                        (request, operation) -> Digest.toReply(Optional.ofNullable(verifiers.get(request.plan()))
+                                .orElseThrow(CopyVerifier::snapshotLost)
+                                .digest(request, operation))),
+                step(DescribeRequest.NAME, DescribeRequest::parse, (request, _) -> {
+                    try (View view = parts.views().open()) {
+                        return reply(ReshardDonor.describe(request.plan(), recipient.self(), view));
+                    }
+                }),
+                step(
+                        TrialRequest.NAME,
+                        TrialRequest::parse,
+                        (request, operation) -> new TrialClone(
+                                        parts, recipient.peers(), request.receive(), recipient.self())
+                                .run(operation)
+                                .toBson()),
+                CommandSpec.internal(TrialBatchRequest.NAME, CommandRequirements.Kind.CONTROL, TrialBatchRequest::parse)
+                        .handleRaw(
+                                (request, _) -> new ReshardFeed(parts, new DonorOperation(request.plan()), request.to())
+                                        .documents(request.after())
+                                        .toRaw()),
+                step(
+                        ReshardReceiveRequest.NAME,
+                        ReshardReceiveRequest::parse,
+                        (request, operation) ->
+                                recipient.receive(request, operation).toBson()),
                 step(
                         ReshardBlockRequest.NAME,
                         ReshardBlockRequest::parse,
-                        (request, operation) ->
-                                donor.block(request.plan(), request.attempt(), request.millis(), operation)),
+                        (request, operation) -> donor.block(
+                                        request.plan(), request.attempt(), request.millis(), operation)
+                                .toBson()),
                 step(
                         ReshardDrainRequest.NAME,
                         ReshardDrainRequest::parse,
@@ -107,16 +151,22 @@ public final class Resharder implements AutoCloseable {
                                 ReshardSessionsRequest.NAME,
                                 CommandRequirements.Kind.CONTROL,
                                 ReshardSessionsRequest::parse)
-                        .handleRaw((request, _) ->
-                                reader(request.plan(), request.to()).sessions(request.afterRecord())),
+                        .handleRaw((request, _) -> reader(request.plan(), request.to())
+                                .sessions(request.afterRecord())
+                                .toRaw()),
                 CommandSpec.internal(
                                 ReshardPageRequest.NAME, CommandRequirements.Kind.CONTROL, ReshardPageRequest::parse)
-                        .handleRaw((request, _) ->
-                                reader(request.plan(), request.to()).page(request.afterRecord())),
+                        .handleRaw((request, _) -> reader(request.plan(), request.to())
+                                .documents(request.after())
+                                .toRaw()),
                 CommandSpec.internal(
                                 ReshardRowsRequest.NAME, CommandRequirements.Kind.CONTROL, ReshardRowsRequest::parse)
-                        .handleRaw((request, operation) ->
-                                reader(request.plan(), request.to()).rows(request.after(), request.skip(), operation)));
+                        .handleRaw((request, operation) -> {
+                            donor.acknowledge(request.plan(), request.to(), request.stored());
+                            return reader(request.plan(), request.to())
+                                    .changes(request.after(), request.skip(), operation)
+                                    .toRaw();
+                        }));
     }
 
     private static <R> Command<R> step(
@@ -132,6 +182,30 @@ public final class Resharder implements AutoCloseable {
         return rows;
     }
 
+    private static BsonDocument reply(Optional<DonateReply> donor) {
+        return donor.map(DonateReply::toBson).orElseGet(DonateReply::none);
+    }
+
+    /** A late request must not open a snapshot that nothing would close. */
+    private CopyVerifier verifier(ReshardPlan plan) {
+        parts.duty().get().checkAlive();
+        return verifiers.computeIfAbsent(plan.id(), id -> {
+            try (View view = parts.views().open()) {
+                if (Stream.of(ReshardRows.DONORS, ReshardRows.RECIPIENTS)
+                        .allMatch(states ->
+                                StoredRows.get(view, states, new BsonBinary(id)).isEmpty())) {
+                    throw ErrorCode.RESHARD_COLLECTION_ABORTED.because(
+                            "The resharding of '%s' has ended", plan.namespace());
+                }
+            }
+            return new CopyVerifier(parts, plan);
+        });
+    }
+
+    private void closeVerifier(ReshardPlan plan) {
+        Optional.ofNullable(verifiers.remove(plan.id())).ifPresent(CopyVerifier::close);
+    }
+
     private ReshardFeed reader(UUID plan, ShardId to) {
         return new ReshardFeed(parts, donor.donated(plan), to);
     }
@@ -139,11 +213,13 @@ public final class Resharder implements AutoCloseable {
     private BsonDocument forget(ReshardForgetRequest request, Operation operation) {
         recipient.forget(request.plan(), request.committed(), operation);
         donor.forget(request.plan(), operation);
+        closeVerifier(request.plan());
         return new BsonDocument();
     }
 
     @Override
     public void close() {
+        verifiers.values().forEach(CopyVerifier::close);
         donor.close();
         recipient.close();
     }

@@ -227,7 +227,8 @@ public final class PlacementRefresher {
             KeyRanges owned = table.rangesOf(shard);
             Ownership now = before.isPresent() && !release
                     ? before.get().refreshed(table.key(), version, owned)
-                    : withMoves(Ownership.of(table.key(), version, owned));
+                    : withMoves(Ownership.of(table.key(), version, owned)
+                            .withRetainedKey(before.flatMap(Ownership::retainedKey)));
             if (before.isPresent() && !before.get().isPrepared()) {
                 now = give(before.get(), now);
                 receive(before.get(), now);

@@ -3,8 +3,13 @@ package io.ostraka.sharding.shard;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.ReshardPlan;
+import io.ostraka.sharding.state.ReshardDonorState;
 import java.util.UUID;
+import org.bson.BsonBinary;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
 
 /** The names and the shared fields of what a shard stores of reshardings. */
 public final class ReshardRows {
@@ -35,5 +40,19 @@ public final class ReshardRows {
 
     public static int attempt(BsonDocument row) {
         return row.getInt32("attempt").getValue();
+    }
+
+    /** Returns the first state document of a donor, whose recipients apply the oplog after {@code start}. */
+    public static BsonDocument donor(ReshardPlan plan, long start) {
+        return recipient(plan)
+                .append("state", ReshardDonorState.FOLLOWING.toBson())
+                .append("attempt", new BsonInt32(0))
+                .append("t0", new BsonInt64(start));
+    }
+
+    public static BsonDocument recipient(ReshardPlan plan) {
+        return new BsonDocument("_id", new BsonBinary(plan.id()))
+                .append("ns", new BsonString(plan.namespace().toString()))
+                .append("plan", plan.toBson());
     }
 }

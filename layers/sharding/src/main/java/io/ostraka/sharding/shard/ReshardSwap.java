@@ -11,13 +11,14 @@ import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The end of a resharding on one shard: the copy takes the collection's name, and what this shard had of the collection
- * goes, in one proposal. Whoever learns the new placement first makes it happen.
+ * Commits a resharding on one shard, in one proposal: the copy takes the collection's name. The original is dropped or, if the
+ * operation is reversible, becomes the copy of the revert. The first refresh that sees the new placement does this.
  */
 final class ReshardSwap {
     private static final Logger LOG = LoggerFactory.getLogger(ReshardSwap.class);
@@ -53,7 +54,10 @@ final class ReshardSwap {
 
     /** What is changed, documents and all. */
     List<Namespace> collections() {
-        return List.of(ReshardRows.DONORS, ReshardRows.RECIPIENTS, plan.namespace(), plan.hidden());
+        return Stream.concat(
+                        Stream.of(ReshardRows.DONORS, ReshardRows.RECIPIENTS, plan.namespace(), plan.hidden()),
+                        plan.reversal().map(reversal -> reversal.plan().hidden()).stream())
+                .toList();
     }
 
     /** Whether nothing of the collection will be here. */
@@ -73,10 +77,8 @@ final class ReshardSwap {
                 .view()
                 .find(plan.hidden())
                 .filter(entry -> entry.uuid().equals(plan.newUuid()));
-        if (copy.isPresent()) {
-            evaluation.replace(
-                    namespace, plan.hidden(), Ownership.of(table.key(), table.versionOf(shard), table.rangesOf(shard)));
-        } else if (now.filter(entry -> !entry.uuid().equals(plan.uuid())).isPresent()) {
+        if (copy.isEmpty()
+                && now.filter(entry -> !entry.uuid().equals(plan.uuid())).isPresent()) {
             LogEvent.log(
                     LOG.atError(),
                     20_000_061,
@@ -84,8 +86,27 @@ final class ReshardSwap {
                     namespace,
                     plan.id());
             return;
+        }
+        Optional<ReshardPlan> revert = plan.reversal().map(ReshardPlan.Reversal::plan);
+        if (now.isPresent() && revert.isPresent() && revert.get().recipients().contains(shard)) {
+            evaluation.demote(
+                    namespace,
+                    revert.get().hidden(),
+                    revert.get().newUuid(),
+                    revert.get().ownershipOfCopy());
+            evaluation.put(ReshardRows.RECIPIENTS, ReshardRows.recipient(revert.get()));
         } else {
             evaluation.drop(namespace);
+        }
+        if (copy.isPresent()) {
+            evaluation.promote(
+                    namespace,
+                    plan.hidden(),
+                    Ownership.of(table.key(), table.versionOf(shard), table.rangesOf(shard))
+                            .withRetainedKey(revert.map(ReshardPlan::key)));
+            revert.ifPresent(back -> evaluation.put(
+                    ReshardRows.DONORS,
+                    ReshardRows.donor(back, evaluation.view().time())));
         }
         boolean unusedGave = evaluation.delete(ReshardRows.DONORS, id.get("_id"));
         boolean unusedTook = evaluation.delete(ReshardRows.RECIPIENTS, id.get("_id"));

@@ -2,6 +2,7 @@ package io.ostraka.sharding.stats;
 
 import io.ostraka.sharding.catalog.ReshardPlan.Purpose;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import org.bson.BsonDocument;
@@ -25,7 +26,7 @@ public final class CopyCounters {
     private final Map<Purpose, Map<Count, LongAdder>> counts = new EnumMap<>(Purpose.class);
 
     public CopyCounters() {
-        for (Purpose purpose : Purpose.values()) {
+        for (Purpose purpose : EnumSet.complementOf(EnumSet.of(Purpose.REVERT))) {
             Map<Count, LongAdder> each = new EnumMap<>(Count.class);
             for (Count count : Count.values()) {
                 each.put(count, new LongAdder());

@@ -182,7 +182,9 @@ class ClusterCatalogTest {
                 List.of(),
                 true,
                 0,
-                ReshardPlan.Purpose.MOVE);
+                ReshardPlan.Purpose.MOVE,
+                false,
+                Optional.empty());
         BsonDocument coordinator = new BsonDocument(
                 "_id",
                 new BsonDocument("type", new BsonString(Reshardings.TYPE))

@@ -121,7 +121,9 @@ class KilledLeaderTest {
                 List.of(),
                 true,
                 0,
-                ReshardPlan.Purpose.RESHARD);
+                ReshardPlan.Purpose.RESHARD,
+                false,
+                Optional.empty());
         return new ReshardCollection(new BsonDocument("key", key.pattern()), plan, List.of(A, B));
     }
 

@@ -15,6 +15,8 @@ import io.ostraka.sharding.catalog.MemoryStore;
 import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.Reshardings;
+import io.ostraka.sharding.protocol.VerificationRequests.Digest;
+import io.ostraka.sharding.protocol.VerificationRequests.VerifyReply;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -276,6 +278,8 @@ final class MortalCluster {
                 collections.put(hidden, plan.newUuid());
                 reply.append("caughtUp", BsonBoolean.TRUE);
             }
+            case "_shardsvrReshardVerify" -> reply = new VerifyReply(true, DocumentSum.NONE).toBson();
+            case "_shardsvrReshardPin", "_shardsvrReshardDigest" -> reply = Digest.toReply(List.of());
             case "_shardsvrReshardBlock" -> {
                 if (attempts.getOrDefault(here, 0) >= attempt) {
                     throw ErrorCode.RESHARDING_CRITICAL_SECTION_TIMEOUT.because("late");

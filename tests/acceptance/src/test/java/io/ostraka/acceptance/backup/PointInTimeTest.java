@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Sorts;
 import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Admin;
@@ -61,6 +62,7 @@ class PointInTimeTest {
     private MongoClient client;
     private Admin admin;
     private Transfers bank;
+    private Consumer<Admin> afterRestore = _ -> {};
 
     private void start(int members) {
         cluster = new ClusterByHand(directory.resolve("source"), members);
@@ -120,6 +122,7 @@ class PointInTimeTest {
     private void check(MongoClient reader, BsonTimestamp time) {
         bank.check(reader, time);
         Admin restored = new Admin(reader);
+        afterRestore.accept(restored);
         Awaiting.await(() -> restored.config("movePlans").countDocuments()
                         + restored.config("coordinators").countDocuments()
                 == 0);
@@ -228,6 +231,32 @@ class PointInTimeTest {
                                         .into(new ArrayList<>()))
                                 .isEqualTo(items));
             });
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aReshardingCanBeRevertedAfterARestoreToAnyOfItsSteps() throws IOException {
+        start(1);
+        String revert = "{revertReshardCollection: 'bank.accounts'}";
+        try (var _ = follow()) {
+            admin.run(
+                    "{reshardCollection: 'bank.accounts', key: {_id: 'hashed'}, numInitialChunks: 2, reversible: true}");
+            bank.transfer(random);
+            admin.run(revert);
+            bank.transfer(random);
+        }
+        afterRestore = restored -> {
+            Awaiting.await(() -> restored.config("coordinators").countDocuments(Filters.ne("state", "RETAIN")) == 0);
+            if (restored.row("bank.accounts").containsKey("reshardingFields")) {
+                restored.run(revert);
+            }
+        };
+        for (BsonTimestamp time : changeTimes()) {
+            restoreAndCheck(
+                    time,
+                    reader -> assertThat(new Admin(reader).row("bank.accounts"))
+                            .containsEntry("key", new Document("_id", 1)));
         }
     }
 

@@ -10,6 +10,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.expiry.OplogTruncator;
+import io.ostraka.node.member.Member;
 import io.ostraka.node.view.View;
 import io.ostraka.query.output.OutCollection;
 import io.ostraka.server.process.MemberProcess;
@@ -92,6 +93,10 @@ final class InspectedDeployment implements AutoCloseable {
     /** The config server, or the only member. */
     MemberProcess first() {
         return members.getFirst();
+    }
+
+    Member shard(int index) {
+        return members.get(1 + index).member();
     }
 
     MongoClient client() {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * A network that loses connections: before a request is sent, after it is sent, and when its answer arrives; and on which
@@ -34,6 +35,7 @@ public final class LossyNetwork implements Network {
     private final double delays;
     private volatile boolean whole = true;
     private volatile long largeReplySeconds;
+    private volatile Consumer<byte[]> observer = _ -> {};
     private final AtomicLong lost = new AtomicLong();
     private final AtomicLong frames = new AtomicLong();
     private final AtomicLong late = new AtomicLong();
@@ -63,6 +65,11 @@ public final class LossyNetwork implements Network {
     /** Makes each large reply arrive gradually over a period. */
     public void slowLargeReplies(Duration period) {
         largeReplySeconds = period.toSeconds();
+    }
+
+    /** Shows each request to an observer just before it is sent. */
+    public void observe(Consumer<byte[]> requests) {
+        observer = requests;
     }
 
     public long framesSent() {
@@ -141,6 +148,7 @@ public final class LossyNetwork implements Network {
         @Override
         public void send(byte[] frame) throws IOException {
             frames.incrementAndGet();
+            observer.accept(frame);
             if (happens(delays)) {
                 late.incrementAndGet();
                 long nanos;

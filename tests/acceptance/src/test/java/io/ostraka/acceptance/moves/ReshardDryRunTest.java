@@ -29,7 +29,11 @@ class ReshardDryRunTest {
         String reshard = "{reshardCollection: 'dry_run.c', key: {k: 'hashed'}, numInitialChunks: 3, dryRun: %s}";
         Document estimate = admin.run(format(reshard, "{bytesPerSecond: 1000}"));
         assertThat(admin.refusal(format(reshard, "{bytesPerSecond: 0}"))).isEqualTo(2);
-        assertThat(admin.run(format(reshard, true))).containsEntry("estimatedSeconds", 1L);
+        assertThat(admin.run(format(reshard, true)))
+                .containsEntry("rateSource", "measured")
+                .satisfies(reply -> assertThat(((Document) reply).getList("shards", Document.class))
+                        .allMatch(shard -> shard.getLong("measuredBytesPerSecond") > 0));
+        assertThat(estimate).containsEntry("rateSource", "given");
         assertThat(estimate.getList("warnings", String.class)).isEmpty();
         assertThat(admin.run("{reshardCollection: 'dry_run.c', key: {typo: 1}, dryRun: true}")
                         .getList("warnings", String.class))

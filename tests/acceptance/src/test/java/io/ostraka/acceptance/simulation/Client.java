@@ -93,4 +93,8 @@ final class Client {
     SimulatedTransaction begin(Client other) {
         return new SimulatedTransaction(this, other, session, ++number);
     }
+
+    String address() {
+        return address;
+    }
 }

@@ -16,8 +16,8 @@ import org.bson.Document;
 import org.bson.types.Binary;
 
 /**
- * A collection of documents of 1 KB with one secondary index on three shards of one member, all in this process, gets another
- * key again and again, while one client updates one document after the other: how long it takes, and for how long that
+ * A collection of documents of 1 KB with one secondary index on three shards of one member, all in this process, is resharded
+ * reversibly and reverted several times, while one client updates one document after the other: how long it takes, and for how long that
  * client waits at the most.
  */
 public final class ReshardBench {
@@ -25,7 +25,7 @@ public final class ReshardBench {
     private static final String NAMESPACE = "bench.things";
     private static final int FILLER = 920;
     private static final int BATCH = 1_024;
-    private static final int ROUNDS = 5;
+    private static final int ROUNDS = 3;
 
     private ReshardBench() {}
 
@@ -54,23 +54,29 @@ public final class ReshardBench {
             }
             try (Writer writer = new Writer(things, documents)) {
                 for (int round = 0; round < ROUNDS; round++) {
-                    long before = writer.longest();
-                    Document key = new Document("_id", round % 2 == 0 ? 1 : "hashed");
-                    long began = System.nanoTime();
-                    admin(client, new Document("reshardCollection", NAMESPACE).append("key", key));
-                    double seconds = (System.nanoTime() - began) / 1e9;
-                    System.out.printf(
-                            Locale.ROOT,
-                            "%d MB in %.1f s, %.1f MB/s; writes blocked for %d ms; the longest update took %.0f ms, %.0f ms before%n",
-                            megabytes,
-                            seconds,
-                            megabytes / seconds,
-                            blockedMillis(cluster),
-                            writer.longest() / 1e6,
-                            before / 1e6);
+                    String reshard = "{reshardCollection: '" + NAMESPACE + "', key: {a: 1}, reversible: true";
+                    Document estimate =
+                            client.getDatabase("admin").runCommand(Document.parse(reshard + ", dryRun: true}"));
+                    System.out.println("dry run: " + estimate.get("estimatedSeconds") + " s for " + megabytes + " MB");
+                    measure(cluster, client, writer, Document.parse(reshard + "}"));
+                    measure(cluster, client, writer, new Document("revertReshardCollection", NAMESPACE));
                 }
             }
         }
+    }
+
+    private static void measure(EmbeddedCluster cluster, MongoClient client, Writer writer, Document command) {
+        long before = writer.longest();
+        long began = System.nanoTime();
+        admin(client, command);
+        System.out.printf(
+                Locale.ROOT,
+                "%s: %.1f s; writes blocked for %d ms; the longest update took %.0f ms, %.0f ms before%n",
+                command.keySet().iterator().next(),
+                (System.nanoTime() - began) / 1e9,
+                blockedMillis(cluster),
+                writer.longest() / 1e6,
+                before / 1e6);
     }
 
     /** What the shard says that had writers wait the longest for the last resharding. */

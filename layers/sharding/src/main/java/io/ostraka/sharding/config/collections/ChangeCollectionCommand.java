@@ -9,14 +9,21 @@ import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.request.CollectionUuid;
 import io.ostraka.command.request.cluster.CatalogRequests.ChangeCollectionRequest;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.Reshardings;
+import io.ostraka.sharding.catalog.RetainedLayout;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.ChangeCollection;
+import io.ostraka.sharding.protocol.IndexRequests.BuildIndexesRequest;
+import io.ostraka.sharding.protocol.IndexRequests.ShapeRequest;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
@@ -53,6 +60,17 @@ public final class ChangeCollectionCommand {
         if (request.command().get(CollectionUuid.FIELD) instanceof BsonBinary uuid) {
             CollectionLookup.checkUuid(services, request.namespace(), Optional.of(uuid.asUuid()), operation);
         }
+        if (Reshardings.isMarked(row) && request.command().getFirstKey().equals("createIndexes")) {
+            Optional<BsonDocument> unchanged = services.driver()
+                    .whileStill(
+                            row.namespace().toString(),
+                            operation.deadline(),
+                            () -> confirmIndexes(row, request.command(), operation));
+            if (unchanged.isPresent()) {
+                return unchanged.get();
+            }
+        }
+        RetainedLayout.reject(row, "change the options or indexes of");
         boolean aborted = request.command().getFirstKey().equals("dropIndexes")
                 && services.driver()
                         .abortBuild(request.namespace(), droppedIndexes(request.command()), operation.deadline());
@@ -86,5 +104,42 @@ public final class ChangeCollectionCommand {
         return which.isString() && !which.asString().getValue().equals("*")
                 ? Optional.of(List.of(which.asString().getValue()))
                 : Optional.empty();
+    }
+
+    /**
+     * Answers a {@code createIndexes} whose index names all exist, so that applications can start during a resharding. Shards
+     * then only compare the definitions.
+     */
+    private Optional<BsonDocument> confirmIndexes(CollectionRow row, BsonDocument command, Operation operation) {
+        BsonDocument replies = new BsonDocument();
+        for (ShardId shard : services.changes().owners(row.namespace(), row.generation())) {
+            try {
+                BsonDocument existing = services.shards()
+                        .call(shard, new ShapeRequest(row.namespace(), row.uuid()).toBson(), operation.deadline());
+                if (!indexNames(existing).containsAll(indexNames(command))) {
+                    return Optional.empty();
+                }
+                BsonDocument reply;
+                do {
+                    reply = services.shards()
+                            .call(
+                                    shard,
+                                    BuildIndexesRequest.wrap(row.namespace(), row.uuid(), command),
+                                    operation.deadline());
+                } while (BsonBoolean.FALSE.equals(reply.remove("done")));
+                replies.put(shard.name(), reply);
+            } catch (CommandException e) {
+                throw e.code() == ErrorCode.NAMESPACE_NOT_FOUND
+                        ? STALE_CONFIG.because("'%s' was resharded during the operation", row.namespace())
+                        : e;
+            }
+        }
+        return Optional.of(new BsonDocument("replies", replies));
+    }
+
+    private static List<BsonValue> indexNames(BsonDocument holder) {
+        return holder.getArray("indexes").stream()
+                .map(index -> index.asDocument().get("name"))
+                .toList();
     }
 }

@@ -13,6 +13,7 @@ import io.ostraka.node.catalog.ListedOptions;
 import io.ostraka.node.collection.OutTarget;
 import io.ostraka.query.output.OutCollection;
 import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.RetainedLayout;
 import io.ostraka.sharding.config.resharding.MoveCollectionCommands;
 import io.ostraka.sharding.config.resharding.ReshardingOperations;
 import io.ostraka.sharding.config.services.CollectionLookup;
@@ -136,6 +137,7 @@ final class ClusterRename {
 
     private BsonDocument attempt(
             ClusterRenameRequest request, Optional<UUID> expected, Optional<UUID> replaced, Operation operation) {
+        RetainedLayout.reject(source(request), "rename");
         new ReshardingOperations(services).endBefore(request.from(), operation);
         if (request.dropTarget()) {
             new ReshardingOperations(services).endBefore(request.to(), operation);

@@ -15,6 +15,7 @@ import io.ostraka.sharding.consistency.Inconsistency;
 import io.ostraka.sharding.consistency.LocalCollection;
 import io.ostraka.sharding.consistency.MetadataCheck;
 import io.ostraka.sharding.ddl.Coordinator;
+import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.ddl.ReshardCollection;
 import io.ostraka.sharding.protocol.MembershipRequests.LocalCatalogRequest;
 import java.time.Duration;
@@ -105,10 +106,10 @@ public final class CheckMetadataCommand {
         Set<String> left = new HashSet<>();
         for (BsonDocument row : services.store().find(ClusterCatalog.COLLECTIONS, new BsonDocument())) {
             Namespace namespace = Namespace.parse(row.getString("_id").getValue());
-            if (row.containsKey("reshardingFields")
-                    || services.driver()
-                            .running(Coordinator.id(ReshardCollection.TYPE, namespace.toString()))
-                            .isPresent()) {
+            Optional<String> resharding = services.store()
+                    .get(CoordinatorDriver.COORDINATORS, Coordinator.id(ReshardCollection.TYPE, namespace.toString()))
+                    .map(stored -> ReshardCollection.of(stored).publicState());
+            if (resharding.map(state -> !state.equals("retaining")).orElse(row.containsKey("reshardingFields"))) {
                 left.add(namespace.toString());
             } else if (isWanted(request, namespace)) {
                 collections.add(row);

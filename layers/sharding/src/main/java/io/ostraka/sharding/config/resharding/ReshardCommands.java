@@ -12,41 +12,33 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ReshardPlan.Purpose;
+import io.ostraka.sharding.catalog.RetainedLayout;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.HashSelection;
 import io.ostraka.sharding.protocol.Replies.ReshardingIsOpenReply;
-import io.ostraka.sharding.protocol.ReshardingRequests;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardingIsOpenRequest;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
- * Commands that change a collection's shard key while it stays available.
- *
- * <pre>
- * { reshardCollection: "db.coll", key: {}, unique: false?, numInitialChunks: n?, collation: {locale: "simple"}?,
- *   zones: [{zone, min, max} ...]?, shardDistribution: [{shard, min?, max?} ...]?, forceRedistribution: b?,
- *   reshardingUUID: uuid?, numSamplesPerChunk: n? }           →  { }   when it is done
- * { commitReshardCollection: "db.coll" }                      →  { }
- * { abortReshardCollection: "db.coll" }                       →  { }   when it is over
- * { cleanupReshardCollection: "db.coll" }                     →  { }   see Copies
- * { _configsvrReshardingIsOpen: "db.coll", plan: {} }         →  { open: b }
- * </pre>
- *
- * Who asks again for what is under way waits for its end with those who asked first. The present key is what the
- * collection has already, unless {@code forceRedistribution} says that its chunks are to be cut and given anew.
+ * Commands that change a collection's shard key while it stays available; see docs/changing-a-shard-key.md. A repeated request
+ * waits for the running operation.
  */
 public final class ReshardCommands {
     private final ConfigServices services;
     private final ReshardingOperations copies;
+    private final ReversibleResharding reversible;
 
     public ReshardCommands(ConfigServices services) {
         this.services = services;
+        reversible = new ReversibleResharding(services);
         this.copies = new ReshardingOperations(services);
     }
 
@@ -56,6 +48,7 @@ public final class ReshardCommands {
             ReshardChunks.Wanted wanted,
             boolean simpleCollation,
             boolean force,
+            OptionalLong reversibleSeconds,
             Optional<ReshardEstimate.Rates> dryRun,
             BsonDocument body) {}
 
@@ -65,6 +58,14 @@ public final class ReshardCommands {
                         .forwarded()
                         .withParser(ReshardCommands::request)
                         .handle(this::reshard),
+                ShardingSpecs.REVERT_RESHARD_COLLECTION
+                        .forwarded()
+                        .withParser(fields -> Namespace.parse(fields.ownString()))
+                        .handle(reversible::revert),
+                ShardingSpecs.FINALIZE_RESHARD_COLLECTION
+                        .forwarded()
+                        .withParser(fields -> Namespace.parse(fields.ownString()))
+                        .handle(reversible::finalizeResharding),
                 ShardingSpecs.ABORT_RESHARD_COLLECTION
                         .forwarded()
                         .withParser(fields -> Namespace.parse(fields.ownString()))
@@ -112,6 +113,7 @@ public final class ReshardCommands {
                 ReshardChunks.Wanted.of(fields, key),
                 collation.isPresent(),
                 fields.bool("forceRedistribution", false),
+                ReversibleResharding.parse(fields),
                 ReshardEstimate.Rates.parse(fields),
                 asked(fields));
     }
@@ -124,6 +126,8 @@ public final class ReshardCommands {
                 "collation",
                 "zones",
                 "shardDistribution",
+                "reversible",
+                "reversibleForSeconds",
                 "forceRedistribution",
                 "reshardingUUID")) {
             Optional<BsonValue> value = fields.value(name);
@@ -138,7 +142,7 @@ public final class ReshardCommands {
         Optional<BsonDocument> ended =
                 request.dryRun().isPresent() ? Optional.empty() : copies.joined(namespace, request.body(), operation);
         if (ended.isPresent()) {
-            return ended.get();
+            return retainedLayout(namespace);
         }
         boolean sameKey = row.key().pattern().equals(request.wanted().key().pattern());
         if (sameKey && !request.force()) {
@@ -153,24 +157,24 @@ public final class ReshardCommands {
                                 ? row.key()
                                 : HashSelection.forCopy(
                                         services, request.wanted().key()));
-        if (request.dryRun().isPresent()) {
-            ReshardEstimate estimate =
-                    new ReshardEstimate(wanted.key(), new ReshardChunks(services, row, wanted).parts(operation));
-            BsonDocument measure = new ReshardingRequests.ReshardEstimateRequest(
-                            namespace, wanted.key(), request.simpleCollation())
-                    .toBson();
-            services.catalog()
-                    .shards()
-                    .forEach(shard -> estimate.add(
-                            shard.id(),
-                            ReshardingRequests.ReshardEstimateReply.parse(services.shards()
-                                    .call(
-                                            shard.id(),
-                                            measure,
-                                            operation.deadline().atMost(60_000)))));
-            return estimate.toBson(request.dryRun().get());
+        ReshardPlan plan = plan(row, wanted, request.simpleCollation(), operation);
+        if (request.reversibleSeconds().isPresent()) {
+            plan = reversible.addReversal(plan, row, request.reversibleSeconds().getAsLong());
         }
-        return reshard(row, wanted, request.simpleCollation(), request.body(), operation);
+        if (request.dryRun().isPresent()) {
+            return new ReshardDryRun(services, plan, operation)
+                    .run(request.dryRun().get());
+        }
+        var _ = copies.run(plan, request.body(), operation);
+        return retainedLayout(namespace);
+    }
+
+    private BsonDocument retainedLayout(Namespace namespace) {
+        return services.catalog()
+                .collection(namespace)
+                .flatMap(RetainedLayout::of)
+                .map(RetainedLayout::toBson)
+                .orElseGet(BsonDocument::new);
     }
 
     /** @param body what was asked for: who asks for the same again waits for the end */
@@ -180,9 +184,14 @@ public final class ReshardCommands {
             boolean simpleCollation,
             BsonDocument body,
             Operation operation) {
+        return copies.run(plan(row, wanted, simpleCollation, operation), body, operation);
+    }
+
+    private ReshardPlan plan(
+            CollectionRow row, ReshardChunks.Wanted wanted, boolean simpleCollation, Operation operation) {
         ReshardChunks chunks = new ReshardChunks(services, row, wanted);
         ReshardingOperations.Form form = new ReshardingOperations.Form(
                 wanted.key(), chunks.parts(operation), chunks.zoneRows(), simpleCollation, Purpose.RESHARD);
-        return copies.run(row, form, body, operation);
+        return copies.plan(row, form);
     }
 }

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.TreeMap;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
@@ -27,8 +28,19 @@ import org.jspecify.annotations.NullMarked;
 /** Projects the disk space and time that each shard needs for a resharding operation. Single use. */
 @NullMarked
 final class ReshardEstimate {
-    /** The assumed speed of one shard. The defaults describe an idle cluster with less than one core per shard. */
-    record Rates(long bytesPerSecond, long indexEntriesPerSecond) {
+    /** The speed of one shard. Unless the client has {@code given} it, a trial copy scales the defaults. */
+    record Rates(long bytesPerSecond, long indexEntriesPerSecond, boolean given) {
+        double secondsFor(double bytes, double indexEntries) {
+            return bytes / (double) bytesPerSecond + indexEntries / (double) indexEntriesPerSecond;
+        }
+
+        Rates times(double factor) {
+            return new Rates(
+                    (long) Math.ceil((double) bytesPerSecond * factor),
+                    (long) Math.ceil((double) indexEntriesPerSecond * factor),
+                    given);
+        }
+
         /** Parses {@code dryRun}, which is a boolean or a document of rates. */
         static Optional<Rates> parse(Fields fields) {
             boolean custom =
@@ -39,7 +51,8 @@ final class ReshardEstimate {
             Fields given = fields.nested("dryRun", custom ? fields.requiredDocument("dryRun") : RawDocument.EMPTY);
             Rates rates = new Rates(
                     given.wholeNumber("bytesPerSecond", 30_000_000),
-                    given.wholeNumber("indexEntriesPerSecond", 50_000));
+                    given.wholeNumber("indexEntriesPerSecond", 50_000),
+                    custom);
             given.refuseUnknown();
             if (rates.bytesPerSecond <= 0 || rates.indexEntriesPerSecond <= 0) {
                 throw ErrorCode.BAD_VALUE.because("The rates in dryRun must be positive");
@@ -52,6 +65,7 @@ final class ReshardEstimate {
         int chunks;
         long freeBytes;
         long sentBytes;
+        long measuredBytesPerSecond;
         double documents;
         double dataBytes;
         double indexBytes;
@@ -61,6 +75,7 @@ final class ReshardEstimate {
     private final Map<ShardId, Load> shards = new TreeMap<>();
     private final TreeMap<byte[], Load> recipientsByMin = new TreeMap<>(Arrays::compareUnsigned);
     private int sampled;
+    private final BsonArray warnings = new BsonArray();
     private final Map<BsonBinary, Integer> frequencies = new HashMap<>();
 
     ReshardEstimate(ShardKey key, List<ReshardPlan.Part> chunks) {
@@ -95,14 +110,38 @@ final class ReshardEstimate {
         }
     }
 
-    BsonDocument toBson(Rates rates) {
+    void measured(ShardId shard, long bytesPerSecond) {
+        shards.computeIfAbsent(shard, _ -> new Load()).measuredBytesPerSecond = bytesPerSecond;
+    }
+
+    void warn(String message) {
+        warnings.add(new BsonString(message));
+    }
+
+    BsonDocument toBson(Rates assumed) {
+        OptionalDouble speedup = shards.values().stream()
+                .filter(load -> load.measuredBytesPerSecond > 0 && load.dataBytes > 0)
+                .mapToDouble(load -> assumed.secondsFor(load.dataBytes, load.indexEntries)
+                        * (double) load.measuredBytesPerSecond
+                        / load.dataBytes)
+                .average();
+        Rates rates = assumed.times(speedup.orElse(1));
+        if (frequencies.values().stream().anyMatch(count -> count > 1 && count > sampled / 2)) {
+            warn(
+                    "Most sampled documents have the same shard key value, so they would share one jumbo chunk. Check the field names.");
+        }
         BsonArray list = new BsonArray();
         long longest = 0;
         for (Map.Entry<ShardId, Load> shard : shards.entrySet()) {
             Load load = shard.getValue();
             long required = Math.round(load.dataBytes + load.indexBytes);
-            long seconds = (long) Math.ceil(Math.max(load.dataBytes, (double) load.sentBytes) / rates.bytesPerSecond()
-                    + load.indexEntries / rates.indexEntriesPerSecond());
+            long seconds = (long) Math.ceil(
+                    load.measuredBytesPerSecond > 0
+                            ? load.dataBytes / (double) load.measuredBytesPerSecond
+                            // A measured rate already includes the donors' work.
+                            : rates.secondsFor(
+                                    Math.max(load.dataBytes, speedup.isPresent() ? 0 : (double) load.sentBytes),
+                                    load.indexEntries));
             longest = Math.max(longest, seconds);
             list.add(new BsonDocument("shard", new BsonString(shard.getKey().name()))
                     .append("chunks", new BsonInt32(load.chunks))
@@ -112,25 +151,23 @@ final class ReshardEstimate {
                     .append("freeDiskBytes", new BsonInt64(load.freeBytes))
                     .append("fits", BsonBoolean.valueOf(required < load.freeBytes))
                     .append("estimatedSeconds", new BsonInt64(seconds)));
+            if (load.measuredBytesPerSecond > 0) {
+                list.getLast()
+                        .asDocument()
+                        .append("measuredBytesPerSecond", new BsonInt64(load.measuredBytesPerSecond));
+            }
         }
         return new BsonDocument("dryRun", BsonBoolean.TRUE)
                 .append("estimatedSeconds", new BsonInt64(longest))
                 .append("shards", list)
-                .append("warnings", warnings())
+                .append("warnings", warnings)
+                .append(
+                        "rateSource",
+                        new BsonString(speedup.isPresent() ? "measured" : rates.given() ? "given" : "default"))
                 .append("sampledDocuments", new BsonInt32(sampled))
                 .append(
                         "assumedRates",
                         new BsonDocument("bytesPerSecond", new BsonInt64(rates.bytesPerSecond()))
                                 .append("indexEntriesPerSecond", new BsonInt64(rates.indexEntriesPerSecond())));
-    }
-
-    private BsonArray warnings() {
-        boolean skewed = frequencies.values().stream().anyMatch(count -> count > 1 && count > sampled / 2);
-        return new BsonArray(
-                skewed
-                        ? List.of(
-                                new BsonString(
-                                        "Most sampled documents have the same shard key value, so they would share one jumbo chunk. Check the field names."))
-                        : List.of());
     }
 }

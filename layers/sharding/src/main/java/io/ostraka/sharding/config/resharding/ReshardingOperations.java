@@ -15,6 +15,7 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ReshardPlan.Purpose;
 import io.ostraka.sharding.catalog.Reshardings;
+import io.ostraka.sharding.catalog.RetainedLayout;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.Coordinator;
@@ -23,6 +24,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.bson.BsonDocument;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,7 +66,7 @@ public final class ReshardingOperations {
         this.services = services;
     }
 
-    private static BsonDocument id(Namespace namespace) {
+    static BsonDocument id(Namespace namespace) {
         return Coordinator.id(ReshardCollection.TYPE, namespace.toString());
     }
 
@@ -75,18 +77,24 @@ public final class ReshardingOperations {
      * @throws CommandException 338 if another one is
      */
     public Optional<BsonDocument> joined(Namespace namespace, BsonDocument body, Operation operation) {
+        // Read first: once the resharding has committed, the running operation can be its revert.
+        Optional<CompletableFuture<BsonDocument>> result = services.driver().resultOf(id(namespace));
         Optional<BsonDocument> running = services.driver().running(id(namespace));
-        if (running.isEmpty()) {
+        if (running.isEmpty() || result.isEmpty()) {
             return Optional.empty();
         }
-        if (!running.get().equals(body)) {
+        Optional<CollectionRow> row = services.catalog().collection(namespace);
+        if (!running.get().equals(body)
+                || row.filter(RetainedLayout::wasReverted).isPresent()) {
+            row.ifPresent(found -> RetainedLayout.reject(found, "reshard or move"));
             throw RESHARD_COLLECTION_IN_PROGRESS.because(
-                    "'%s' is already being resharded or moved with different options. Wait for that to "
-                            + "finish, or run sh.abortReshardCollection, sh.abortMoveCollection or "
-                            + "sh.abortUnshardCollection.",
+                    "'%s' is already being resharded or moved with different options. Wait for that to finish, or run sh.abortReshardCollection, sh.abortMoveCollection or sh.abortUnshardCollection.",
                     namespace);
         }
-        return Optional.of(services.driver().join(id(namespace), operation.deadline()));
+        return Optional.of(
+                row.flatMap(RetainedLayout::of).isPresent()
+                        ? new BsonDocument()
+                        : services.driver().await(result.get(), operation.deadline()));
     }
 
     /**
@@ -95,8 +103,11 @@ public final class ReshardingOperations {
      * @param body what was asked for: who asks for the same again waits for the end
      */
     public BsonDocument run(CollectionRow row, Form form, BsonDocument body, Operation operation) {
-        services.awaitShape(row.namespace(), operation);
-        ReshardPlan plan = new ReshardPlan(
+        return run(plan(row, form), body, operation);
+    }
+
+    ReshardPlan plan(CollectionRow row, Form form) {
+        return new ReshardPlan(
                 services.ids().uuid(),
                 row.namespace(),
                 row.uuid(),
@@ -108,7 +119,18 @@ public final class ReshardingOperations {
                 form.zones,
                 form.simpleCollation,
                 services.clock().wallMillis(),
-                form.purpose);
+                form.purpose,
+                false,
+                Optional.empty());
+    }
+
+    BsonDocument run(ReshardPlan plan, BsonDocument body, Operation operation) {
+        services.awaitShape(plan.namespace(), operation);
+        // A resharding may have started during the sampling.
+        Optional<BsonDocument> same = joined(plan.namespace(), body, operation);
+        if (same.isPresent()) {
+            return same.get();
+        }
         List<ShardId> shards =
                 services.catalog().shards().stream().map(ShardRow::id).toList();
         return services.driver().run(new ReshardCollection(body, plan, shards), operation.deadline());
@@ -121,9 +143,12 @@ public final class ReshardingOperations {
 
     /** Ends it, and waits until nothing is left of it. @throws CommandException 339 if none runs; 340 if it is too late */
     void abort(Namespace namespace, Purpose purpose, Operation operation) {
+        Optional<CompletableFuture<BsonDocument>> result = services.driver().resultOf(id(namespace));
         ask(namespace, purpose, Reshardings.Ask.ABORT);
         try {
-            BsonDocument unused = services.driver().join(id(namespace), operation.deadline());
+            var _ = result.isPresent()
+                    ? services.driver().await(result.get(), operation.deadline())
+                    : services.driver().join(id(namespace), operation.deadline());
         } catch (CommandException ended) {
             if (ended.code() == ErrorCode.MAX_TIME_MS_EXPIRED) {
                 throw ended;
@@ -137,6 +162,14 @@ public final class ReshardingOperations {
         try {
             services.reshardings().ask(namespace, Set.of(purpose), ask);
         } catch (CommandException none) {
+            if (services.catalog()
+                    .collection(namespace)
+                    .flatMap(RetainedLayout::of)
+                    .isPresent()) {
+                throw RESHARD_COLLECTION_COMMITTED.because(
+                        "The resharding of '%s' has committed and is reversible. Run revertReshardCollection or finalizeReshardCollection.",
+                        namespace);
+            }
             boolean marked = services.catalog()
                     .collection(namespace)
                     .filter(Reshardings::isMarked)
@@ -157,6 +190,7 @@ public final class ReshardingOperations {
      */
     void cleanUp(Namespace namespace) {
         if (services.driver().running(id(namespace)).isPresent()) {
+            services.catalog().collection(namespace).ifPresent(row -> RetainedLayout.reject(row, "clean up"));
             throw RESHARD_COLLECTION_IN_PROGRESS.because(
                     "Cannot clean up '%s' while it is being resharded. Run sh.abortReshardCollection, which "
                             + "also cleans up.",
@@ -171,14 +205,16 @@ public final class ReshardingOperations {
      */
     public void endBefore(Namespace namespace, Operation operation) {
         boolean unusedBuild = services.driver().abortBuild(namespace, Optional.empty(), operation.deadline());
-        while (services.driver().running(id(namespace)).isPresent()) {
+        for (var result = services.driver().resultOf(id(namespace));
+                result.isPresent();
+                result = services.driver().resultOf(id(namespace))) {
             try {
                 services.reshardings().ask(namespace, EnumSet.allOf(Purpose.class), Reshardings.Ask.ABORT);
             } catch (CommandException committed) {
                 LOG.debug("{}", committed.getMessage());
             }
             try {
-                BsonDocument unused = services.driver().join(id(namespace), operation.deadline());
+                var _ = services.driver().await(result.get(), operation.deadline());
             } catch (CommandException ended) {
                 operation.checkAlive();
                 LogEvent.log(

@@ -10,17 +10,21 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.NullMarked;
 
-/** A resharding as its donor knows it while it leads: who gets what, and whether writers wait. Safe for many threads. */
-final class Donated {
+/** The state of one resharding in the memory of a donor's primary. Thread-safe. */
+@NullMarked
+final class DonorOperation {
     private final ReshardPlan plan;
     private final Map<ShardId, KeyRanges> ranges = new HashMap<>();
     private final Map<ShardId, CloneBatchSize> batchSizes = new ConcurrentHashMap<>();
+    private final Map<ShardId, Long> storedPositions = new HashMap<>();
+    private long releasedUpTo;
     private final Bell bell = new Bell();
     private volatile long blockedAt = -1;
     private volatile OptionalLong blockedSince = OptionalLong.empty();
 
-    Donated(ReshardPlan plan) {
+    DonorOperation(ReshardPlan plan) {
         this.plan = plan;
         RoutingTable table = plan.table();
         plan.recipients().forEach(shard -> ranges.put(shard, table.rangesOf(shard)));
@@ -30,7 +34,6 @@ final class Donated {
         return plan;
     }
 
-    /** What a recipient gets; nothing for one that is none. */
     KeyRanges rangesOf(ShardId recipient) {
         return ranges.getOrDefault(recipient, KeyRanges.NONE);
     }
@@ -43,12 +46,12 @@ final class Donated {
         return bell;
     }
 
-    /** The cluster time of the last row there is, once writers wait; -1 while they do not. */
+    /** Returns the time of the last write before the critical section, or -1 outside it. */
     long blockedAt() {
         return blockedAt;
     }
 
-    /** Since when writers wait, in nanoseconds of the clock; empty if another leader made them wait. */
+    /** Returns when this primary began the critical section, by the monotonic clock. */
     OptionalLong blockedSince() {
         return blockedSince;
     }
@@ -60,5 +63,19 @@ final class Donated {
     void blockAt(long time) {
         blockedAt = time;
         bell.ring();
+    }
+
+    /** Records a recipient's durable oplog position. Returns the earliest one of all recipients, if that has advanced. */
+    synchronized OptionalLong acknowledge(ShardId recipient, long stored) {
+        storedPositions.merge(recipient, stored, Math::max);
+        long earliest = ranges.keySet().stream()
+                .mapToLong(shard -> storedPositions.getOrDefault(shard, 0L))
+                .min()
+                .orElse(0);
+        if (earliest <= releasedUpTo) {
+            return OptionalLong.empty();
+        }
+        releasedUpTo = earliest;
+        return OptionalLong.of(earliest);
     }
 }

@@ -1,0 +1,89 @@
+package io.ostraka.sharding.ddl;
+
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.catalog.CatalogStore;
+import io.ostraka.sharding.catalog.ReshardPlan;
+import io.ostraka.sharding.catalog.Reshardings;
+import io.ostraka.sharding.catalog.ShapeChanges;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Performs the effects of resharding coordinators. Thread-safe. */
+@NullMarked
+final class ReshardingEffects {
+    private static final Logger LOG = LoggerFactory.getLogger(ReshardingEffects.class);
+    private static final long RETAIN_POLL_MILLIS = 2_000;
+
+    private final Reshardings catalog;
+    private final StepRunner steps;
+
+    ReshardingEffects(Reshardings catalog, StepRunner steps) {
+        this.catalog = catalog;
+        this.steps = steps;
+    }
+
+    Event perform(Effect.Resharding effect) {
+        return switch (effect) {
+            case Effect.BeginResharding(var step, var plan) -> steps.commit(step, () -> catalog.begin(plan));
+            case Effect.CaptureLayout(var step, var plan) -> new Event.Planned(step, catalog.captureLayout(plan));
+            case Effect.WatchResharding(var step, var plan, var commands) ->
+                new Event.Watched(step, steps.call(commands), catalog.asked(plan));
+            case Effect.Retain retain -> new Event.Watched(retain.step(), Map.of(), retain(retain));
+            case Effect.FindDifferences search -> throw new DifferenceSearch(steps, search).run();
+            case Effect.CommitResharding(var step, var plan, var donors, var chunks, var then) ->
+                steps.commit(
+                        step,
+                        () -> catalog.commit(
+                                plan, donors, chunks, new CatalogStore.Change.Put(ShapeChanges.COORDINATORS, then)));
+            case Effect.EndResharding(var step, var plan, var why) -> steps.commit(step, () -> catalog.end(plan, why));
+            case Effect.CancelRevert(var step, var plan, var why) ->
+                steps.commit(step, () -> catalog.cancelRevert(plan, why));
+        };
+    }
+
+    /** Waits for no reply: a recipient that is down must not keep the others' oplogs from being released at the expiry. */
+    private Reshardings.Ask retain(Effect.Retain effect) {
+        ReshardPlan plan = effect.plan();
+        Map<ShardId, CompletableFuture<?>> polls = new HashMap<>();
+        Map<ShardId, String> errors = new ConcurrentHashMap<>();
+        while (true) {
+            CompletableFuture<Void> request = catalog.nextRequest();
+            Reshardings.Ask ask = catalog.asked(plan);
+            if (ask != Reshardings.Ask.NOTHING) {
+                return ask;
+            }
+            if (catalog.hasExpired(plan)) {
+                throw ErrorCode.NO_SUCH_RESHARD_COLLECTION.because(
+                        "The previous layout of '%s' has expired", plan.namespace());
+            }
+            polls.values().removeIf(CompletableFuture::isDone);
+            effect.commands()
+                    .forEach((shard, command) -> polls.computeIfAbsent(
+                            shard,
+                            _ -> steps.callOnce(shard, command).whenComplete((_, error) -> {
+                                String reason = error == null
+                                        ? ""
+                                        : String.valueOf(Objects.requireNonNullElse(error.getCause(), error)
+                                                .getMessage());
+                                if (!reason.equals(errors.put(shard, reason)) && error != null) {
+                                    LogEvent.log(
+                                            LOG.atWarn(),
+                                            20_000_960,
+                                            "Shard {shard} is not updating the previous layout of {namespace}: {reason}",
+                                            shard,
+                                            plan.namespace(),
+                                            reason);
+                                }
+                            })));
+            steps.await(request, RETAIN_POLL_MILLIS);
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package io.ostraka.sharding.mover;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.change.OplogRow;
+import io.ostraka.node.view.View;
+import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
+import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
+import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.bson.BsonBinary;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The donor's side of a migration or resharding: serves a {@link CopyStream}. Each batch comes from a new snapshot, and the oplog
+ * corrects what changed in between. Subclasses select the documents.
+ */
+@NullMarked
+public abstract class CopyFeed {
+    private final MoverParts parts;
+    private final Namespace namespace;
+    private final UUID uuid;
+    private final SessionFeed sessions;
+
+    protected CopyFeed(MoverParts parts, Namespace namespace, UUID uuid) {
+        this.parts = parts;
+        this.namespace = namespace;
+        this.uuid = uuid;
+        sessions = new SessionFeed(parts, uuid);
+    }
+
+    /** Collects one batch of a clone. */
+    protected static final class Collector {
+        /** What an array element adds to a document's size in the reply. */
+        private static final int ELEMENT_BYTES = 16;
+
+        private final List<RawDocument> documents = new ArrayList<>();
+        private byte @Nullable [] last;
+        private int bytesLeft;
+
+        private Collector(int bytes) {
+            bytesLeft = bytes;
+        }
+
+        /** Records an examined position, with its document if the recipient gets it. Returns whether there is room for more. */
+        public boolean add(byte[] position, Optional<RawDocument> document) {
+            last = position;
+            if (document.isPresent()) {
+                documents.add(document.get());
+                bytesLeft -= document.get().size() + ELEMENT_BYTES;
+            }
+            return bytesLeft > 0;
+        }
+    }
+
+    /** Scans from a position until the batch is full. Returns whether it reached the end. */
+    protected abstract boolean scan(View view, CollectionEntry collection, Optional<byte[]> after, Collector batch);
+
+    /** Adds the changes that an oplog entry causes on the recipient. */
+    protected abstract void translate(View view, CollectionEntry collection, OplogRow entry, OplogBatch batch);
+
+    /** Returns the time of the last write before the critical section, or -1 outside it. */
+    protected abstract long blockedAt();
+
+    /** Returns a future that completes when {@link #blockedAt} next changes. */
+    protected abstract CompletableFuture<Void> nextChange();
+
+    public SessionBatch sessions(Optional<RecordId> after) {
+        return sessions.batchAfter(after);
+    }
+
+    protected final CloneBatch cloneBatch(Optional<BsonBinary> after, CloneBatchSize size) {
+        boolean busy = parts.load().isBusy();
+        Collector batch = new Collector(
+                size.next(parts.limits().pageBytes(busy), parts.clock().nanos()));
+        try (View view = parts.views().open()) {
+            boolean done = scan(view, collection(view), after.map(BsonBinary::getData), batch);
+            return new CloneBatch(
+                    batch.documents, Optional.ofNullable(batch.last).map(BsonBinary::new), done, busy);
+        }
+    }
+
+    /**
+     * Returns the changes after a position, waiting for the first one until {@code poll} passes.
+     *
+     * @param isUrgent sees every batch that is read, and returns whether to send it even if it is empty
+     */
+    protected final CatchUpBatch awaitChanges(
+            long after, int skip, Deadline poll, Predicate<CatchUpBatch> isUrgent, Operation operation) {
+        long from = after;
+        while (true) {
+            CompletableFuture<Void> changed = nextChange();
+            CatchUpBatch batch = read(from, from == after ? skip : 0);
+            if (isUrgent.test(batch) || !batch.isEmpty() || poll.hasPassed()) {
+                return batch;
+            }
+            from = batch.upTo();
+            CompletableFuture<Void> written = parts.views().progress().reaches(from + 1);
+            try {
+                var _ = operation.waitFor(CompletableFuture.anyOf(changed, written), poll.nanosLeft());
+            } finally {
+                written.cancel(false);
+            }
+        }
+    }
+
+    private CatchUpBatch read(long after, int skip) {
+        try (View view = parts.views().open()) {
+            CollectionEntry collection = collection(view);
+            return OplogBatch.read(
+                            view,
+                            uuid,
+                            after,
+                            skip,
+                            sessions,
+                            parts,
+                            (batch, entry) -> translate(view, collection, entry, batch))
+                    .finish(blockedAt());
+        }
+    }
+
+    private CollectionEntry collection(View view) {
+        return view.catalog()
+                .find(uuid)
+                .orElseThrow(() -> ErrorCode.NAMESPACE_NOT_FOUND.because(
+                        "'%s' was dropped during the migration or resharding", namespace));
+    }
+}

@@ -1,0 +1,176 @@
+package io.ostraka.sharding.mover;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.sharding.loop.Pause;
+import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
+import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
+import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The recipient's side of a migration or resharding: copies one donor's session records, clones its documents, then applies its
+ * oplog until stopped. Subclasses supply the requests and the writes. The copy runs on a thread of its own.
+ */
+@NullMarked
+public abstract class CopyStream {
+    private static final Logger LOG = LoggerFactory.getLogger(CopyStream.class);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+
+    private final MoverParts parts;
+    private final Optional<UUID> newUuid;
+    private final int maxFailures;
+    /** Killed to stop the stream, which also ends a request that the donor is holding. */
+    private final Operation fetching;
+
+    private final Pause pause;
+    private volatile @Nullable Thread thread;
+    private Optional<BsonBinary> sessionsAfter = Optional.empty();
+    private boolean sessionsCopied;
+    private int failures;
+
+    /**
+     * Creates a stream that has not started.
+     *
+     * @param newUuid the copy's UUID, if it differs from the collection's
+     * @param maxFailures the consecutive transient errors that end the stream; its owner then starts another
+     */
+    protected CopyStream(MoverParts parts, Optional<UUID> newUuid, int maxFailures) {
+        this.parts = parts;
+        this.newUuid = newUuid;
+        this.maxFailures = maxFailures;
+        fetching = Operation.ofProcess("receive", "admin", Deadline.never(parts.clock()));
+        pause = new Pause(parts.clock());
+    }
+
+    /** Sends a request to the donor. Clone requests can come from a second thread. */
+    protected abstract RawDocument call(BsonDocument request, Operation operation);
+
+    protected abstract BsonDocument sessionsRequest(Optional<BsonBinary> after);
+
+    protected abstract BsonDocument cloneRequest(Optional<BsonBinary> after);
+
+    protected abstract BsonDocument catchUpRequest(CopyPosition from);
+
+    /** Returns the position after the last batch that has committed. */
+    protected abstract CopyPosition position();
+
+    /** Writes cloned documents. If {@code mayDefer}, they need not commit before {@link #flush}. */
+    protected abstract void applyCloned(CloneBatch batch, CopyPosition next, boolean mayDefer);
+
+    /** Waits for deferred batches. */
+    protected void flush() {}
+
+    protected abstract void applyChanges(CatchUpBatch batch, CopyPosition next);
+
+    /** Reports an error that retrying cannot fix. The stream then ends. */
+    protected abstract void failed(CommandException error);
+
+    public final void start(String name) {
+        thread = Thread.ofVirtual().name(name).start(this::run);
+    }
+
+    public final boolean isRunning() {
+        Thread started = thread;
+        return started != null && started.isAlive() && !pause.isClosed();
+    }
+
+    /** Stops the stream and waits until it writes no more. */
+    public final void stop() {
+        pause.close();
+        fetching.kill(ErrorCode.INTERRUPTED.because("The copy has already ended on this shard"));
+        Thread started = thread;
+        if (started != null) {
+            try {
+                started.join();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    private void run() {
+        while (!pause.isClosed() && failures < maxFailures) {
+            try {
+                if (!sessionsCopied) {
+                    copySessions();
+                } else if (!position().cloned()) {
+                    cloneDocuments();
+                } else {
+                    catchUp();
+                }
+                failures = 0;
+            } catch (CommandException e) {
+                if (pause.isClosed()) {
+                    return;
+                }
+                if (e.code().kind() == ErrorCode.Kind.USER) {
+                    failed(e);
+                    return;
+                }
+                failures++;
+                LOG.debug("A batch failed and will be retried: {}", e.getMessage());
+                var _ = pause.await(RETRY_DELAY);
+            }
+        }
+    }
+
+    /** Merging is idempotent, so this position is not stored. */
+    private void copySessions() {
+        SessionBatch batch = SessionBatch.parse(call(sessionsRequest(sessionsAfter), fetching));
+        SessionIntake.merge(parts, batch.sessions(), newUuid);
+        sessionsAfter = batch.after().or(() -> sessionsAfter);
+        sessionsCopied = batch.done();
+    }
+
+    /** Fetches a batch while the previous one is written, unless either shard is serving clients. */
+    private void cloneDocuments() {
+        CopyPosition position = position();
+        CompletableFuture<CloneBatch> prefetched = null;
+        try {
+            while (!position.cloned() && !pause.isClosed()) {
+                long began = parts.clock().nanos();
+                CloneBatch batch = prefetched == null ? fetch(position) : fetching.await(prefetched);
+                CopyPosition next = position.advance(batch);
+                boolean busy = batch.busy() || parts.load().isBusy();
+                prefetched = busy || batch.done()
+                        ? null
+                        : CompletableFuture.supplyAsync(() -> fetch(next), Thread::startVirtualThread);
+                applyCloned(batch, next, prefetched != null);
+                position = next;
+                if (position().equals(next)) {
+                    failures = 0;
+                }
+                if (busy) {
+                    parts.load().rest(began);
+                }
+            }
+        } finally {
+            flush();
+        }
+    }
+
+    private CloneBatch fetch(CopyPosition from) {
+        return CloneBatch.parse(call(cloneRequest(from.after()), fetching));
+    }
+
+    private void catchUp() {
+        CopyPosition from = position();
+        CatchUpBatch batch = CatchUpBatch.parse(call(catchUpRequest(from), fetching));
+        // The position is stored with the changes, so the session records must be written first.
+        SessionIntake.merge(parts, batch.sessions(), newUuid);
+        applyChanges(batch, from.advance(batch));
+    }
+}

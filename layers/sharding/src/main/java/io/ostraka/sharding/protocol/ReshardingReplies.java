@@ -1,0 +1,79 @@
+package io.ostraka.sharding.protocol;
+
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.node.change.DocumentSum;
+import io.ostraka.sharding.protocol.ReshardingRequests.Donor;
+import java.util.List;
+import java.util.Map;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** The replies of shards to a resharding coordinator. */
+@NullMarked
+public final class ReshardingReplies {
+    private ReshardingReplies() {}
+
+    /** A donor, the size of its part of the collection, and the options and indexes of the copy. */
+    public record DonateReply(Donor donor, long documents, long bytes, BsonDocument options, BsonArray indexes) {
+        /** Returns the reply of a shard that owns no chunk. */
+        public static BsonDocument none() {
+            return new BsonDocument("donor", BsonBoolean.FALSE);
+        }
+
+        /** Returns the donors among the shards, ordered by name. */
+        public static List<DonateReply> parseAll(Map<ShardId, BsonDocument> replies) {
+            return replies.entrySet().stream()
+                    .filter(reply -> reply.getValue().getBoolean("donor").getValue())
+                    .sorted(Map.Entry.comparingByKey())
+                    .map(reply -> parse(reply.getValue()
+                            .append("shard", new BsonString(reply.getKey().name()))))
+                    .toList();
+        }
+
+        public static DonateReply parse(BsonValue value) {
+            BsonDocument reply = value.asDocument();
+            return new DonateReply(
+                    Donor.parse(reply),
+                    reply.getInt64("documents").getValue(),
+                    reply.getInt64("bytes").getValue(),
+                    reply.getDocument("options"),
+                    reply.getArray("indexes"));
+        }
+
+        public BsonDocument toBson() {
+            return donor.toBson()
+                    .append("donor", BsonBoolean.TRUE)
+                    .append("documents", new BsonInt64(documents))
+                    .append("bytes", new BsonInt64(bytes))
+                    .append("options", options)
+                    .append("indexes", indexes);
+        }
+    }
+
+    /** Whether a recipient has cloned everything and is close behind every donor's oplog. */
+    public record ReceiveReply(boolean caughtUp) {
+        public static ReceiveReply parse(BsonDocument reply) {
+            return new ReceiveReply(reply.getBoolean("caughtUp").getValue());
+        }
+
+        public BsonDocument toBson() {
+            return new BsonDocument("caughtUp", BsonBoolean.valueOf(caughtUp));
+        }
+    }
+
+    /** The time of a donor's last write before the critical section, and the checksum of its documents. */
+    public record BlockReply(long at, DocumentSum documents) {
+        public static BlockReply parse(BsonDocument reply) {
+            return new BlockReply(reply.getInt64("at").getValue(), DocumentSum.in(reply));
+        }
+
+        public BsonDocument toBson() {
+            return documents.putInto(new BsonDocument("at", new BsonInt64(at)));
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.ostraka.sharding.reshard;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.change.DocumentSum;
+import io.ostraka.node.view.View;
+import io.ostraka.sharding.catalog.ReshardPlan;
+import io.ostraka.storage.Rows;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** A shard's parts of a collection and of its resharding copy at one snapshot, and a scan of both. Not thread-safe. */
+@NullMarked
+final class CopySnapshot implements AutoCloseable {
+    private static final int STEP_BYTES = 1 << 20;
+
+    /** Receives the original's owned documents, then all of the copy's. */
+    interface Visitor {
+        void visit(RawDocument document, boolean ofCopy);
+    }
+
+    private final View view;
+    private final ReshardPlan plan;
+    private final List<CollectionEntry> collections;
+    private int current;
+    private byte @Nullable [] resumeKey;
+
+    /** Takes ownership of the snapshot. */
+    CopySnapshot(View view, ReshardPlan plan) {
+        this.view = view;
+        this.plan = plan;
+        collections = Stream.of(plan.uuid(), plan.newUuid())
+                .flatMap(uuid -> view.catalog().find(uuid).stream())
+                .toList();
+    }
+
+    /** Returns "original minus copy" by the running checksums. */
+    DocumentSum recordedDifference() {
+        return collections.stream()
+                .map(each -> isCopy(each)
+                        ? view.totals(each).all().negated()
+                        : view.totals(each).ownedSum())
+                .reduce(DocumentSum.NONE, DocumentSum::plus);
+    }
+
+    void rewind() {
+        current = 0;
+        resumeKey = null;
+    }
+
+    boolean isScanned() {
+        return current == collections.size();
+    }
+
+    /** Continues the scan by about a megabyte. It bypasses the record cache. */
+    void step(Visitor visitor) {
+        CollectionEntry collection = collections.get(current);
+        boolean ofCopy = isCopy(collection);
+        try (Rows records = view.records(collection)) {
+            boolean valid = resumeKey == null ? records.first() : records.seek(resumeKey);
+            for (int bytes = 0; valid && bytes < STEP_BYTES; valid = records.next()) {
+                RawDocument document = RawDocument.of(records.value());
+                bytes += document.size();
+                if (ofCopy || View.owns(collection, document)) {
+                    visitor.visit(document, ofCopy);
+                }
+            }
+            resumeKey = valid ? records.key() : null;
+            current += valid ? 0 : 1;
+        }
+    }
+
+    private boolean isCopy(CollectionEntry collection) {
+        return collection.uuid().equals(plan.newUuid());
+    }
+
+    @Override
+    public void close() {
+        view.close();
+    }
+}

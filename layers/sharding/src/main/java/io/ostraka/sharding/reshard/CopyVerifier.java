@@ -1,0 +1,194 @@
+package io.ostraka.sharding.reshard;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.node.change.DocumentSum;
+import io.ostraka.node.view.View;
+import io.ostraka.sharding.catalog.ReshardPlan;
+import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.protocol.VerificationRequests;
+import io.ostraka.sharding.protocol.VerificationRequests.Digest;
+import io.ostraka.sharding.protocol.VerificationRequests.DigestRequest;
+import io.ostraka.sharding.protocol.VerificationRequests.VerifyReply;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A shard's part in verifying one resharding. It reads the stored documents once and reports how they differ from the running
+ * checksums. Later writes change both alike, so the corrected checksums describe the contents in the critical section. Thread-safe.
+ */
+@NullMarked
+final class CopyVerifier implements AutoCloseable {
+    /** The coordinator checks for an abort between requests. */
+    private static final long REQUEST_MILLIS = 1_000;
+
+    private static final int MAX_ID_CHARS = 200;
+
+    private final MoverParts parts;
+    private final ReshardPlan plan;
+    private final ReentrantLock lock = new ReentrantLock();
+    private @Nullable CopySnapshot scanning;
+    private @Nullable CopySnapshot pinned;
+    private DocumentSum correction = DocumentSum.NONE;
+    private boolean done;
+    private volatile boolean closed;
+
+    CopyVerifier(MoverParts parts, ReshardPlan plan) {
+        this.parts = parts;
+        this.plan = plan;
+    }
+
+    VerifyReply verify(Operation operation) {
+        if (plan.reversal().isPresent() && !deleteOrphans()) {
+            operation.sleep(Duration.ofMillis(REQUEST_MILLIS));
+            return new VerifyReply(false, DocumentSum.NONE);
+        }
+        return locked(() -> {
+            if (!done) {
+                scan(operation);
+            }
+            return new VerifyReply(done, correction);
+        });
+    }
+
+    /** A revert would own the orphaned documents of a retained layout. Returns whether none is left. */
+    private boolean deleteOrphans() {
+        if (parts.deleter().finish(plan.namespace()) > 0) {
+            return false;
+        }
+        try (View view = parts.views().open()) {
+            return view.catalog().find(plan.uuid()).map(view::hasNoOrphans).orElse(true);
+        }
+    }
+
+    private void scan(Operation operation) {
+        if (scanning == null) {
+            scanning = new CopySnapshot(parts.views().open(), plan);
+            correction = scanning.recordedDifference().negated();
+        }
+        CopySnapshot snapshot = scanning;
+        boolean resumable = false;
+        try {
+            advance(snapshot, Deadline.in(parts.clock(), REQUEST_MILLIS), operation, (document, ofCopy) -> {
+                DocumentSum sum = DocumentSum.of(document);
+                correction = ofCopy ? correction.minus(sum) : correction.plus(sum);
+            });
+            done = snapshot.isScanned();
+            resumable = !done;
+        } finally {
+            if (!resumable) {
+                snapshot.close();
+                scanning = null;
+            }
+        }
+    }
+
+    /** Retains the current snapshot for {@link #digest}. */
+    BsonDocument pin() {
+        return locked(() -> {
+            Optional.ofNullable(pinned).ifPresent(CopySnapshot::close);
+            pinned = new CopySnapshot(parts.views().open(), plan);
+            return new BsonDocument();
+        });
+    }
+
+    Collection<Digest> digest(DigestRequest request, Operation operation) {
+        return locked(() -> {
+            CopySnapshot snapshot = Optional.ofNullable(pinned).orElseThrow(CopyVerifier::snapshotLost);
+            Map<Long, Digest> digests = new TreeMap<>();
+            snapshot.rewind();
+            advance(snapshot, Deadline.never(parts.clock()), operation, (document, ofCopy) -> {
+                RawDocument id =
+                        new RawBuilder(64).value("_id", document.find("_id")).build();
+                long hash = DocumentSum.of(id).hashes();
+                if (request.buckets().contains(lowestBits(hash, request.bits()))) {
+                    long group = request.byId()
+                            ? hash
+                            : lowestBits(hash, request.bits() + VerificationRequests.BITS_PER_ROUND);
+                    DocumentSum sum = DocumentSum.of(document);
+                    digests.merge(
+                            group,
+                            new Digest(
+                                    request.byId() ? abbreviated(id) : new BsonInt64(group),
+                                    ofCopy ? DocumentSum.NONE : sum,
+                                    ofCopy ? sum : DocumentSum.NONE),
+                            Digest::plus);
+                }
+            });
+            return digests.values();
+        });
+    }
+
+    static CommandException snapshotLost() {
+        return ErrorCode.OPERATION_FAILED.because("a shard's primary changed during the comparison");
+    }
+
+    private static long lowestBits(long hash, int bits) {
+        return hash & ((1L << bits) - 1);
+    }
+
+    private static BsonValue abbreviated(RawDocument id) {
+        String json = id.toBson().toJson();
+        return json.length() <= MAX_ID_CHARS ? id.get("_id") : new BsonString(json.substring(0, MAX_ID_CHARS) + "...");
+    }
+
+    private void advance(CopySnapshot snapshot, Deadline until, Operation operation, CopySnapshot.Visitor visitor) {
+        while (!snapshot.isScanned() && !until.hasPassed()) {
+            checkOpen();
+            operation.checkAlive();
+            long began = parts.clock().nanos();
+            snapshot.step(visitor);
+            if (parts.load().isBusy()) {
+                parts.load().rest(began);
+            }
+        }
+    }
+
+    private <T> T locked(Supplier<T> action) {
+        lock.lock();
+        try {
+            checkOpen();
+            return action.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void checkOpen() {
+        parts.duty().get().checkAlive();
+        if (closed) {
+            throw ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
+                    "The verification of '%s' was stopped", plan.namespace());
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        lock.lock();
+        try {
+            Stream.of(scanning, pinned).filter(Objects::nonNull).forEach(CopySnapshot::close);
+            scanning = null;
+            pinned = null;
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,248 @@
+package io.ostraka.sharding.reshard;
+
+import static io.ostraka.core.error.ErrorCode.DUPLICATE_KEY;
+import static io.ostraka.core.error.ErrorCode.RESHARDING_CRITICAL_SECTION_TIMEOUT;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.time.Bell;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.view.View;
+import io.ostraka.sharding.mover.CopyEstimate;
+import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
+import io.ostraka.sharding.remote.ShardClients;
+import io.ostraka.storage.IndexStore;
+import io.ostraka.storage.Rows;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** One resharding on a recipient's primary: a stream from each donor, and the check for duplicate {@code _id}s. Thread-safe. */
+@NullMarked
+final class RecipientOperation implements ReshardStream.Owner {
+    /** A document that moves between donors is briefly a duplicate. This bounds the {@code _id}s kept for rechecking. */
+    private static final long MAX_SUSPECT_BYTES = 1 << 20;
+
+    private static final int SUSPECT_OVERHEAD_BYTES = 80;
+
+    private final MoverParts parts;
+    private final ReshardReceiveRequest request;
+    private final List<ReshardStream> streams = new ArrayList<>();
+    private final Thread scanner;
+    private final Bell bell = new Bell();
+    /** Also guards the suspects. */
+    private final ReentrantLock applying = new ReentrantLock();
+
+    private final Set<BsonValue> suspects = new LinkedHashSet<>();
+    private final long began;
+    private long suspectBytes;
+    private boolean suspectsIncomplete;
+    private volatile boolean scanned;
+    private volatile @Nullable CommandException failure;
+    private volatile boolean stopped;
+
+    RecipientOperation(MoverParts parts, ShardClients peers, ReshardReceiveRequest request, ShardId self) {
+        this.parts = parts;
+        this.request = request;
+        began = parts.clock().nanos();
+        scanner = Thread.ofVirtual()
+                .name("reshard " + request.plan().id() + " duplicates")
+                .unstarted(this::scanWhenCloned);
+        for (int donor = 0; donor < request.donors().size(); donor++) {
+            streams.add(new ReshardStream(parts, peers, request, donor, self, this));
+        }
+    }
+
+    ReshardReceiveRequest request() {
+        return request;
+    }
+
+    private long sum(ToLongFunction<CopyCounts> count) {
+        return streams.stream().map(ReshardStream::counts).mapToLong(count).sum();
+    }
+
+    /** Returns the fields for {@code $currentOp}. They omit what an earlier primary copied. */
+    BsonDocument progress() {
+        boolean cloned = streams.stream().allMatch(ReshardStream::isCloned);
+        long bytes = sum(CopyCounts::bytes);
+        long remaining = CopyEstimate.secondsLeft(
+                bytes,
+                cloned ? 0 : Math.max(0, request.bytes() - bytes),
+                (parts.clock().nanos() - began) / 1e9);
+        BsonDocument progress = new BsonDocument("recipientState", new BsonString(cloned ? "applying" : "cloning"))
+                .append("remainingOperationTimeEstimatedSecs", new BsonInt64(remaining))
+                .append("approxDocumentsToCopy", new BsonInt64(request.documents()))
+                .append("documentsCopied", new BsonInt64(sum(CopyCounts::documents)))
+                .append("approxBytesToCopy", new BsonInt64(request.bytes()))
+                .append("bytesCopied", new BsonInt64(bytes))
+                .append("insertsApplied", new BsonInt64(sum(CopyCounts::inserts)))
+                .append("updatesApplied", new BsonInt64(sum(CopyCounts::updates)))
+                .append("deletesApplied", new BsonInt64(sum(CopyCounts::deletes)))
+                .append("caughtUp", BsonBoolean.valueOf(isRunning() && isCaughtUp()));
+        Optional.ofNullable(failure).ifPresent(error -> progress.append("errmsg", new BsonString(error.getMessage())));
+        return progress;
+    }
+
+    /** Starts the streams from their stored positions. */
+    void start() {
+        streams.forEach(stream -> stream.start("reshard " + request.plan().id() + " from " + stream.donor()));
+        scanner.start();
+    }
+
+    /** Cloning does not check for duplicates, while applying oplog entries does. */
+    private void scanWhenCloned() {
+        Operation waiting = Operation.ofProcess("reshardCollection", "admin", Deadline.never(parts.clock()));
+        var _ = waiting.await(
+                bell, () -> stopped || streams.stream().allMatch(ReshardStream::isCloned), waiting.deadline());
+        if (stopped) {
+            return;
+        }
+        try (View view = parts.views().open()) {
+            CollectionEntry copy = view.catalog().get(request.plan().hidden());
+            byte[] previous = new byte[0];
+            try (Rows entries = view.entries(copy.idIndex())) {
+                for (boolean valid = entries.first(); valid && !stopped; valid = entries.next()) {
+                    waiting.checkAlive();
+                    byte[] key = IndexStore.keyString(entries.key());
+                    if (Arrays.equals(key, previous)) {
+                        view.document(copy, IndexStore.recordId(entries.key()))
+                                .ifPresent(document -> suspect(document.get("_id")));
+                    }
+                    previous = key;
+                }
+            }
+            scanned = !stopped;
+        } catch (CommandException e) {
+            failure = e;
+        }
+        bell.ring();
+    }
+
+    @Override
+    public Lock applying() {
+        return applying;
+    }
+
+    @Override
+    public void advanced(List<BsonValue> duplicates) {
+        duplicates.forEach(this::suspect);
+        bell.ring();
+    }
+
+    private void suspect(BsonValue id) {
+        applying.lock();
+        try {
+            if (suspectsIncomplete || !suspects.add(id)) {
+                return;
+            }
+            suspectBytes += sizeOf(id);
+            if (suspectBytes > MAX_SUSPECT_BYTES) {
+                recheckSuspects();
+                suspectsIncomplete = suspectBytes > MAX_SUSPECT_BYTES / 2;
+            }
+        } finally {
+            applying.unlock();
+        }
+    }
+
+    private void recheckSuspects() {
+        suspects.removeIf(id -> !streams.getFirst().isDuplicate(id));
+        suspectBytes = suspects.stream().mapToLong(RecipientOperation::sizeOf).sum();
+    }
+
+    private static long sizeOf(BsonValue id) {
+        return (long) new RawBuilder().put("", id).size() + SUSPECT_OVERHEAD_BYTES;
+    }
+
+    @Override
+    public void failed(CommandException error) {
+        failure = error;
+        bell.ring();
+    }
+
+    boolean isRunning() {
+        return !stopped && failure == null && streams.stream().allMatch(ReshardStream::isRunning);
+    }
+
+    void stop() {
+        stopped = true;
+        bell.ring();
+        streams.forEach(ReshardStream::stop);
+        try {
+            scanner.join();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean isCaughtUp() {
+        return scanned && streams.stream().allMatch(ReshardStream::isCaughtUp);
+    }
+
+    boolean awaitCaughtUp(Deadline deadline, Operation operation) {
+        return await(this::isCaughtUp, deadline, operation);
+    }
+
+    /** Waits for each donor's last write. Throws ReshardingCriticalSectionTimeout, or DuplicateKey. */
+    void awaitDrained(Map<ShardId, Long> lastWrites, Deadline deadline, Operation operation) {
+        if (!await(
+                () -> scanned
+                        && streams.stream()
+                                .allMatch(stream ->
+                                        stream.hasReached(lastWrites.getOrDefault(stream.donor(), Long.MAX_VALUE))),
+                deadline,
+                operation)) {
+            throw RESHARDING_CRITICAL_SECTION_TIMEOUT.because(
+                    "Resharding timed out in the critical section: a recipient had not applied all donor oplog entries");
+        }
+        applying.lock();
+        try {
+            recheckSuspects();
+            if (!suspects.isEmpty()) {
+                throw sameId(request.plan().namespace(), suspects.iterator().next());
+            }
+            if (suspectsIncomplete) {
+                stopped = true; // The coordinator's next poll restarts this operation.
+                throw RESHARDING_CRITICAL_SECTION_TIMEOUT.because(
+                        "A recipient must scan for duplicate _id values again");
+            }
+        } finally {
+            applying.unlock();
+        }
+    }
+
+    private boolean await(BooleanSupplier condition, Deadline deadline, Operation operation) {
+        boolean holds = operation.await(bell, () -> failure != null || condition.getAsBoolean(), deadline);
+        CommandException error = failure;
+        if (error != null) {
+            throw error;
+        }
+        return holds;
+    }
+
+    static CommandException sameId(Namespace namespace, BsonValue id) {
+        return DUPLICATE_KEY.because(
+                "Resharding '%s' would place two documents with the same _id on one shard: %s. Give one of them a different _id.",
+                namespace, new BsonDocument("_id", id).toJson());
+    }
+}
