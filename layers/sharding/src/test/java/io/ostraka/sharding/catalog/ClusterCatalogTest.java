@@ -193,7 +193,10 @@ class ClusterCatalogTest {
         ChunkRow chunk = ChunkRow.first(
                 ids.objectId(), plan.newUuid(), KEY, KEY.lowestBound(), KEY.highestBound(), B, 1L << 32, store.tick());
         reshardings.commit(
-                plan, List.of(A), List.of(chunk), new CatalogStore.Change.Put(ShapeChanges.COORDINATORS, coordinator));
+                plan,
+                List.of(A),
+                List.of(chunk),
+                new CatalogStore.Change.Put(ShapeChanges.COORDINATORS, coordinator.append("plan", plan.toBson())));
 
         UUID uuid = plan.newUuid();
         Generation next = new Generation(ids.objectId(), store.tick());

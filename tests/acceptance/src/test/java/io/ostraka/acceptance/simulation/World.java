@@ -5,6 +5,7 @@ import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.expiry.OplogTruncator;
+import io.ostraka.node.member.Member;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.RouterProcess;
@@ -138,6 +139,14 @@ final class World implements AutoCloseable {
         groups.get(1 + shard).depose(election.toNanos());
     }
 
+    void stepDownConfigServer(Duration election) {
+        groups.getFirst().depose(election.toNanos());
+    }
+
+    Member shard(int index) {
+        return members.get(1 + index).member();
+    }
+
     int preparedTransactions() {
         return members.stream()
                 .mapToInt(process -> process.member().views().prepared().size())
@@ -215,7 +224,16 @@ final class World implements AutoCloseable {
     void settle() {
         await("config", members.getFirst(), List.of("movePlans", "coordinators"));
         for (MemberProcess shard : members.subList(1, members.size())) {
-            await("config", shard, List.of("donations", "receipts", "rangeDeletions", "transaction_coordinators"));
+            await(
+                    "config",
+                    shard,
+                    List.of(
+                            "donations",
+                            "receipts",
+                            "rangeDeletions",
+                            "transaction_coordinators",
+                            "localReshardingOperations.donor",
+                            "localReshardingOperations.recipient"));
         }
     }
 
