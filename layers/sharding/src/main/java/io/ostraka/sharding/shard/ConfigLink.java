@@ -11,8 +11,8 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.protocol.MembershipRequests.ConfirmRequest;
 import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.wire.client.ClusterClient;
+import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.replicaset.ConfigRequests;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
@@ -38,7 +38,8 @@ public final class ConfigLink {
     public ConfigLink(ClusterClient client, ClusterTimeSource time, Supplier<Optional<ShardIdentity>> identity) {
         this.time = time;
         this.identity = identity;
-        config = new ShardClients(client, ignored -> String.join(",", hosts(identity)));
+        config = new ShardClients(
+                client.restrictedTo(ClusterProtocol.CONFIG_SET_PREFIX), _ -> connectionString(identity));
     }
 
     /** Rejects a request for another shard, whose former address can now belong to this member. */
@@ -50,9 +51,9 @@ public final class ConfigLink {
         }
     }
 
-    private static List<String> hosts(Supplier<Optional<ShardIdentity>> identity) {
+    private static String connectionString(Supplier<Optional<ShardIdentity>> identity) {
         return identity.get()
-                .map(ShardIdentity::configHosts)
+                .map(ShardIdentity::configConnectionString)
                 .orElseThrow(() -> SHARDING_STATE_NOT_INITIALIZED.because(
                         "This server has not joined a cluster yet; add it with sh.addShard(\"set/host:port\")"));
     }
@@ -97,7 +98,7 @@ public final class ConfigLink {
                         .isPresent()) {
             throw ErrorCode.HOST_UNREACHABLE.because(
                     "The config servers at %s belong to another cluster than this shard. Start them on their original data, or restore a backup.",
-                    String.join(",", hosts(identity)));
+                    connectionString(identity));
         }
         if (reply.isTimestamp("operationTime")) {
             lastHeard = reply.getTimestamp("operationTime");

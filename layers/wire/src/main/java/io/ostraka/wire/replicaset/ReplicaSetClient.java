@@ -154,7 +154,8 @@ public final class ReplicaSetClient {
                     boolean ranLong = clock.nanos() - sent > RetryPolicy.ELECTION_TIMEOUT.toNanos();
                     // Resending after the primary's own timeout would make that wait endless.
                     if (!policy.allowsRetry(error) || (ranLong && error.code() == ErrorCode.EXCEEDED_TIME_LIMIT)) {
-                        if (RetryPolicy.mayHideFailover(error)) {
+                        // A server with another role at a member's address does not know the command.
+                        if (RetryPolicy.mayHideFailover(error) || error.code() == ErrorCode.COMMAND_NOT_FOUND) {
                             discoverInBackground(clock);
                         }
                         throw policy.report(error, name);

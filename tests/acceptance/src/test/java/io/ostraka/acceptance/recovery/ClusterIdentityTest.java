@@ -356,6 +356,30 @@ class ClusterIdentityTest {
         assertThat(client.getDatabase("e").getCollection("c").countDocuments()).isEqualTo(2);
     }
 
+    @Test
+    @Tag("long")
+    void aShardFindsTheConfigPrimaryWhenAnotherServerTakesAMembersAddress() {
+        start(3, 1);
+        Node other = members.start(Kind.SHARD, root.resolve("other"), ChildProcess.freePorts(1), "other");
+        other.admin().run("{replSetInitiate: {}}");
+        other.close();
+        Node first = config.getFirst();
+        Document settings = first.admin().run("{replSetGetConfig: 1}").get("config", Document.class);
+        settings.getList("members", Document.class).get(1).put("priority", 1);
+        first.admin().run(new Document("replSetReconfig", settings.append("version", 10)));
+        first.close();
+        members.start(Kind.SHARD, other.directory(), first.process().port(), "other");
+        ReplicaSets.awaitPrimary(config.get(1).client());
+        Awaiting.await(() -> {
+            try {
+                var collection = client.getDatabase("e").getCollection("c");
+                return collection.insertOne(new Document()).wasAcknowledged();
+            } catch (MongoException wrongServer) {
+                return false;
+            }
+        });
+    }
+
     private void insertInTransaction(String... databases) {
         try (ClientSession session = client.startSession()) {
             session.startTransaction();
