@@ -79,7 +79,7 @@ public final class LoadLedger {
 
     /** Returns a shard's operations per second on all collections. */
     public double rate(ShardId shard) {
-        return rates(shard).mean();
+        return rates(shard).typical();
     }
 
     /** Returns the load to assume for a recipient, which may just have become busy. */

@@ -36,6 +36,9 @@ final class LoadRule {
     /** Makes a whole chunk preferable to one from which a sliver is split off. */
     private static final double COST_SHARE_PER_SPLIT = 0.05;
 
+    /** Smaller parts of a shard's load would have too few samples to be judged. */
+    private static final int MAX_PARTS = 32;
+
     /** Measuring a candidate scans its index entries. */
     private static final int MAX_MEASURED = 8;
 
@@ -130,12 +133,12 @@ final class LoadRule {
         double gap = donor - ledger.expectedRate(to);
         double wanted = Math.min(donor - target, Math.max(target - ledger.expectedRate(to), (RELIEVED - 1) * target));
         List<LoadedPart> parts = round.load.maySplit()
-                ? LoadSplits.parts(sampled.chunk(), sampled.samples(), wanted)
+                ? LoadSplits.parts(sampled.chunk(), sampled.samples(), Math.max(wanted, donor / MAX_PARTS))
                 : List.of(new LoadedPart(ChunkPart.whole(sampled.chunk()), sampled.rates()));
         return parts.stream()
                 .filter(each -> each.rates().isSteady())
                 .map(each -> {
-                    double rate = each.rates().mean();
+                    double rate = each.rates().typical();
                     return new Candidate(sampled, each.part(), to, rate, Math.min(rate, gap - rate), target);
                 })
                 .filter(each -> each.gain() >= MIN_GAIN * target && gap - each.rate() >= MIN_IMPROVEMENT * donor);

@@ -9,6 +9,9 @@ import org.jspecify.annotations.NullMarked;
 final class Rates {
     private static final int MIN_SAMPLES = 16;
 
+    /** A period with more than this multiple of the next highest rate contains a burst. */
+    private static final double BURST_RATIO = 1.25;
+
     private final double[] periods = new double[ClusterLoad.PERIODS];
     private int samples;
 
@@ -40,6 +43,13 @@ final class Rates {
         return sum / periods.length;
     }
 
+    /** Returns the mean without a burst, such as a bulk insert, in one period. */
+    double typical() {
+        double[] sorted = Arrays.stream(periods).sorted().toArray();
+        return mean()
+                - Math.max(0, sorted[sorted.length - 1] - BURST_RATIO * sorted[sorted.length - 2]) / sorted.length;
+    }
+
     double lowest() {
         return Arrays.stream(periods).min().orElseThrow();
     }
@@ -50,6 +60,6 @@ final class Rates {
 
     /** False for a burst, for a load that passes through the keys, and for too few samples to tell. */
     boolean isSteady() {
-        return samples >= MIN_SAMPLES && lowest() >= mean() / 2;
+        return samples >= MIN_SAMPLES && lowest() >= typical() / 2 && lowest() > 0;
     }
 }

@@ -37,6 +37,13 @@ class LoadPolicyTest {
     }
 
     @Test
+    void burstDoesNotInflateALastingLoad() {
+        cluster.run(1, key -> key >= 500 && key < 900 ? 5 : HOT_RANGE.applyAsDouble(key));
+        cluster.run(10, HOT_RANGE);
+        assertThat(cluster.moves).extracting(BalancerPolicy.Move::from).containsOnly(FIRST);
+    }
+
+    @Test
     void reportsOneHotKey() {
         assertThat(cluster.run(6, key -> key == 7 ? 900 : 0)).isZero();
         assertThat(cluster.hotSpots).extracting(HotSpot::reason).containsExactly("hotValue");

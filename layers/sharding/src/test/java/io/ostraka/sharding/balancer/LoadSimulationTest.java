@@ -54,6 +54,11 @@ class LoadSimulationTest {
     }
 
     @Test
+    void spreadsTheLoadOfOneShardOverAll() {
+        settle("one shard", key -> key < 1_000 ? 100 : 0);
+    }
+
+    @Test
     void followsAShiftingLoad() {
         for (int first : List.of(5_000, 6_000, 70_500)) {
             settle("shifting", hotFrom(first));

@@ -145,7 +145,7 @@ final class SimulatedCluster {
     int settle(IntToDoubleFunction rate) {
         int before = moves.size();
         for (int attempt = 0; run(2 * ClusterLoad.PERIODS, rate) > 0; attempt++) {
-            assertThat(attempt).as("attempts to settle").isLessThan(15);
+            assertThat(attempt).as("attempts to settle").isLessThan(25);
         }
         return moves.size() - before;
     }

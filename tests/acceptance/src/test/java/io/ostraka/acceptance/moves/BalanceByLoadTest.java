@@ -135,11 +135,12 @@ class BalanceByLoadTest {
 
     @Test
     void scansAndMigrationsAreNoLoad() {
-        Awaiting.await(() -> totalRate() > 0);
+        admin.run("{balancerStop: 1}");
+        updateUntil(7, 8, () -> totalRate() > 0);
         Awaiting.await(() -> {
             admin.run(Document.parse("{moveChunk: 'd.c', find: {_id: 1}, _waitForDelete: true}")
                     .append("to", admin.owners("d.c").contains("shard0") ? "shard1" : "shard0"));
-            assertThat(collection.countDocuments(Filters.eq("n", 0))).isEqualTo(DOCUMENTS);
+            assertThat(collection.countDocuments(Filters.gte("n", 0))).isEqualTo(DOCUMENTS);
             return totalRate() == 0;
         });
     }
