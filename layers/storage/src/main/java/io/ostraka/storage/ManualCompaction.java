@@ -1,35 +1,36 @@
 package io.ostraka.storage;
 
-import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.time.Clock;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /**
- * One compaction of a range, which is canceled before it fills the disk. Its size can only be estimated: checkpoints
- * and iterators keep its inputs, and other writers share the disk.
+ * One compaction of a range, which a monitor thread cancels when a check fails. RocksDB cannot be interrupted.
  */
 @NullMarked
 final class ManualCompaction {
     private static final long POLL_NANOS = 2_000_000;
 
-    private final BooleanSupplier diskFull;
+    private final Runnable check;
+    private volatile @Nullable CommandException cancellation;
     private boolean finished;
 
-    /** @param diskFull is polled from another thread, and must not wait for the store */
-    ManualCompaction(BooleanSupplier diskFull) {
-        this.diskFull = diskFull;
+    /** @param check throws CommandException to cancel. It is polled from another thread, and must not wait for the store */
+    ManualCompaction(Runnable check) {
+        this.check = check;
     }
 
-    /** Throws OutOfDiskSpace if the compaction was canceled. RocksDB then deletes its unfinished output. */
+    /** Throws the check's error if the compaction was canceled. RocksDB then deletes its unfinished output. */
     void run(StoreHandles store, Family family, byte[] from, byte[] to) throws RocksDBException {
+        check.run();
         try (CompactRangeOptions options = new CompactRangeOptions()
                 .setExclusiveManualCompaction(false)
                 .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized)
-                .setCanceled(diskFull.getAsBoolean())) {
+                .setCanceled(false)) {
             try {
                 var _ = Thread.ofPlatform().daemon().name("compaction-monitor").start(() -> {
                     while (poll(options)) {
@@ -38,9 +39,9 @@ final class ManualCompaction {
                 });
                 store.database().compactRange(store.handle(family), from, to, options);
             } catch (RocksDBException e) {
-                if (options.canceled() && isIncomplete(e)) {
-                    throw ErrorCode.OUT_OF_DISK_SPACE.because(
-                            "Compaction was canceled because the disk is nearly full");
+                CommandException reason = cancellation;
+                if (reason != null && isIncomplete(e)) {
+                    throw reason;
                 }
                 throw e;
             } finally {
@@ -54,10 +55,17 @@ final class ManualCompaction {
     }
 
     private synchronized boolean poll(CompactRangeOptions options) {
-        if (!finished && diskFull.getAsBoolean()) {
-            options.setCanceled(true);
+        if (finished) {
+            return false;
         }
-        return !finished;
+        try {
+            check.run();
+            return true;
+        } catch (CommandException reason) {
+            cancellation = reason;
+            options.setCanceled(true);
+            return false;
+        }
     }
 
     /** Keeps the monitor away from the native options, which are freed next. */

@@ -1,5 +1,6 @@
 package io.ostraka.storage;
 
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.storage.files.StoreIntegrity;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +31,11 @@ public final class StoreFiles {
     private final AtomicBoolean hadRoom = new AtomicBoolean(true);
     private final ReentrantLock freezing = new ReentrantLock();
     private final Object recording = new Object();
+
+    /** Shared by manual compactions and flushes, which RocksDB's pause does not exclude. */
+    private final ReentrantReadWriteLock manualWork = new ReentrantReadWriteLock();
+
+    private volatile boolean freezeRequested;
     private volatile boolean frozen;
 
     StoreFiles(Engine engine) {
@@ -39,9 +46,11 @@ public final class StoreFiles {
         return engine.folder();
     }
 
-    /** Flushes, waits for running compactions and starts no more. The caller must have stopped all writes. */
+    /** Cancels manual compactions, flushes, and pauses automatic ones. The caller must have stopped all writes. */
     public void freeze() {
         freezing.lock();
+        freezeRequested = true;
+        manualWork.writeLock().lock();
         try {
             if (!frozen) {
                 engine.flush();
@@ -53,6 +62,8 @@ public final class StoreFiles {
                 });
             }
         } finally {
+            freezeRequested = false;
+            manualWork.writeLock().unlock();
             freezing.unlock();
         }
     }
@@ -79,8 +90,24 @@ public final class StoreFiles {
     /** Throws ConflictingOperationInProgress while the files are frozen. */
     public void checkNotFrozen(String action) {
         if (frozen) {
-            throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
-                    "Cannot %s while this member is locked by fsyncLock. Run db.fsyncUnlock() first.", action);
+            throw frozenError(action);
+        }
+    }
+
+    private static CommandException frozenError(String action) {
+        return ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
+                "Cannot %s while this member is locked by fsyncLock. Run db.fsyncUnlock() first.", action);
+    }
+
+    /** Flushes unless the files are frozen, when a flush could wait until they are unfrozen. */
+    public void flushUnlessFrozen() {
+        manualWork.readLock().lock();
+        try {
+            if (!frozen) {
+                engine.flush();
+            }
+        } finally {
+            manualWork.readLock().unlock();
         }
     }
 
@@ -208,12 +235,13 @@ public final class StoreFiles {
      * output may not fit.
      *
      * @param liveBytes an upper bound on the size of the range without its deleted and overwritten data
+     * @param checkCanceled throws CommandException to cancel the step; polled from another thread
      */
-    public byte[] compactStep(Family family, byte[] from, byte[] to, long liveBytes) {
-        return compactStep(family, from, to, liveBytes, freeBytes());
+    public byte[] compactStep(Family family, byte[] from, byte[] to, long liveBytes, Runnable checkCanceled) {
+        return compactStep(family, from, to, liveBytes, freeBytes(), checkCanceled);
     }
 
-    byte[] compactStep(Family family, byte[] from, byte[] to, long liveBytes, long freeBytes) {
+    byte[] compactStep(Family family, byte[] from, byte[] to, long liveBytes, long freeBytes, Runnable checkCanceled) {
         CompactionStep step = engine.withStore(
                 "list the table files",
                 store -> CompactionStep.plan(
@@ -223,7 +251,9 @@ public final class StoreFiles {
                         Math.max(0, engine.estimatedBytes(family, from, to) - liveBytes),
                         liveBytes == 0));
         compactingBytes.addAndGet(step.outputBytes());
+        manualWork.readLock().lock();
         try {
+            checkNotFrozen("compact");
             checkRoomToCompact(freeBytes);
             // Automatic compactions pause if both kinds do not fit, but one may be running already.
             unlessFrozen(() -> engine.withStore("pause compaction", store -> {
@@ -232,9 +262,20 @@ public final class StoreFiles {
             }));
             checkRoomToCompact(freeBytes - engine.compactionGuard().reservedBytes());
             long keepFree = marginBytes() + Math.min((freeBytes - neededBytes()) / 2, 2 * MIN_FREE_BYTES);
-            engine.compact(family, from, step.end(), () -> freeAfterFlush() < keepFree);
+            engine.compact(family, from, step.end(), () -> {
+                checkCanceled.run();
+                if (freezeRequested) {
+                    throw frozenError("compact");
+                }
+                // The output size is an estimate: checkpoints and iterators keep inputs, and others share the disk.
+                if (freeAfterFlush() < keepFree) {
+                    throw ErrorCode.OUT_OF_DISK_SPACE.because(
+                            "Compaction was canceled because the disk is nearly full");
+                }
+            });
             return step.end();
         } finally {
+            manualWork.readLock().unlock();
             compactingBytes.addAndGet(-step.outputBytes());
         }
     }

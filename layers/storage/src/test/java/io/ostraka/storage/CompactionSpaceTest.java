@@ -3,6 +3,7 @@ package io.ostraka.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
 import java.nio.file.Path;
 import java.util.Random;
@@ -27,15 +28,17 @@ class CompactionSpaceTest {
                 engine.flush();
             }
             StoreFiles files = engine.files();
-            assertThatThrownBy(() ->
-                            files.compactStep(Family.RECORDS, records.start(), records.end(), Long.MAX_VALUE, free))
+            assertThatThrownBy(() -> files.compactStep(
+                            Family.RECORDS, records.start(), records.end(), Long.MAX_VALUE, free, () -> {}))
                     .hasMessageContaining("free disk space");
-            assertThatThrownBy(() -> engine.compact(Family.RECORDS, records.start(), records.end(), () -> true))
+            assertThatThrownBy(() -> engine.compact(Family.RECORDS, records.start(), records.end(), () -> {
+                        throw ErrorCode.INTERRUPTED.because("canceled");
+                    }))
                     .hasMessageContaining("canceled");
             assertThat(engine.failure()).isEmpty();
             assertThat(files.tables()).hasSize(30);
 
-            files.compactStep(Family.RECORDS, records.start(), records.end(), value.length, free);
+            files.compactStep(Family.RECORDS, records.start(), records.end(), value.length, free, () -> {});
             assertThat(files.tables()).hasSize(1);
             assertThat(files.remainingBytes(Family.RECORDS, records.start(), records.end()))
                     .isGreaterThanOrEqualTo(value.length);
@@ -48,6 +51,34 @@ class CompactionSpaceTest {
 
             engine.tuneCompaction(1L << 30);
             assertThat(engine.compactionGuard().isPaused()).isFalse();
+        }
+    }
+
+    @Test
+    void aFreezeCancelsAManualCompaction(@TempDir Path directory) throws InterruptedException {
+        RecordStore records = new RecordStore(1);
+        try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
+                Engine engine = Engine.open(directory, resources);
+                Batch batch = engine.batch()) {
+            records.put(batch, RecordId.of(1), new byte[10]);
+            engine.writeUnlogged(batch);
+            engine.flush();
+            StoreFiles files = engine.files();
+            var tables = files.tables();
+            Thread freezer = Thread.ofPlatform().unstarted(files::freeze);
+            Runnable freezeMidway = () -> {
+                freezer.start();
+                while (freezer.isAlive() && freezer.getState() != Thread.State.WAITING) {
+                    Thread.onSpinWait();
+                }
+                assertThat(files.isFrozen()).isFalse();
+            };
+            assertThatThrownBy(() -> files.compactStep(
+                            Family.RECORDS, records.start(), records.end(), Long.MAX_VALUE, freezeMidway))
+                    .hasMessageContaining("fsyncLock");
+            freezer.join();
+            assertThat(files.isFrozen()).isTrue();
+            assertThat(files.tables()).isEqualTo(tables);
         }
     }
 
@@ -65,12 +96,13 @@ class CompactionSpaceTest {
             engine.flush();
             // The output fits, but would leave too little to replicate.
             assertThatThrownBy(() -> engine.files()
-                            .compactStep(Family.RECORDS, records.start(), records.end(), Long.MAX_VALUE, 20 << 20))
+                            .compactStep(
+                                    Family.RECORDS, records.start(), records.end(), Long.MAX_VALUE, 20 << 20, () -> {}))
                     .hasMessageContaining("free disk space");
             engine.tuneCompaction(free);
             assertThat(engine.compactionGuard().isPaused()).isFalse();
 
-            engine.files().compactStep(Family.RECORDS, records.start(), records.end(), Long.MAX_VALUE, free);
+            engine.files().compactStep(Family.RECORDS, records.start(), records.end(), Long.MAX_VALUE, free, () -> {});
             assertThat(engine.compactionGuard().isPaused()).isTrue();
         }
     }

@@ -490,6 +490,15 @@ public final class Operation {
      * milliseconds of work.
      */
     public void checkAlive() {
+        checkNotCanceled();
+        if (Thread.currentThread().isInterrupted()) {
+            throw INTERRUPTED.because("operation was interrupted");
+        }
+        slice.used();
+    }
+
+    /** Throws if the operation was killed or timed out. Never waits, and any thread may call it. */
+    public void checkNotCanceled() {
         Optional<CommandException> reason = mark.reason();
         if (reason.isPresent()) {
             throw reason.get();
@@ -497,10 +506,6 @@ public final class Operation {
         if (deadline.hasPassed()) {
             throw MAX_TIME_MS_EXPIRED.because("operation exceeded time limit");
         }
-        if (Thread.currentThread().isInterrupted()) {
-            throw INTERRUPTED.because("operation was interrupted");
-        }
-        slice.used();
     }
 
     /** Lets the next long operation run. */

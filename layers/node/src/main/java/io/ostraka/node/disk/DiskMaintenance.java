@@ -130,7 +130,7 @@ public final class DiskMaintenance implements AutoCloseable {
             engine.files().unlessFrozen(machine::trimJournal);
             long unflushed = engine.files().flushBytes();
             if (unflushed >= 2 * MIN_BYTES && freeBytes.getAsLong() > unflushed) {
-                engine.flush();
+                engine.files().flushUnlessFrozen();
             }
         }
         if (low || start - plannedNanos >= PLAN_INTERVAL_NANOS) {

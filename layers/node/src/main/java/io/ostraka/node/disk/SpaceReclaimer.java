@@ -287,11 +287,12 @@ final class SpaceReclaimer {
         try {
             if (!job.flushed) {
                 engine.files().checkRoomToCompact();
-                engine.flush();
+                engine.files().flushUnlessFrozen();
                 engine.files().unlessFrozen(machine::trimJournal);
                 jobs.values().forEach(each -> each.flushed = true);
             }
-            job.position = engine.files().compactStep(range.family(), job.position, end, Math.max(live, job.liveBytes));
+            job.position = engine.files()
+                    .compactStep(range.family(), job.position, end, Math.max(live, job.liveBytes), () -> {});
             return true;
         } catch (CommandException e) {
             if (e.code() != ErrorCode.OUT_OF_DISK_SPACE) {

@@ -89,12 +89,12 @@ public final class CompactCommand extends DeclaredCommand<CompactCommand.Request
 
     private static long compact(Engine engine, Family family, byte[] from, byte[] to, Operation operation) {
         engine.files().checkRoomToCompact();
-        engine.flush();
+        engine.files().flushUnlessFrozen();
         long before = engine.estimatedBytes(family, from, to);
         byte[] position = from;
         while (!Arrays.equals(position, to)) {
             operation.checkAlive();
-            position = engine.files().compactStep(family, position, to, Long.MAX_VALUE);
+            position = engine.files().compactStep(family, position, to, Long.MAX_VALUE, operation::checkNotCanceled);
         }
         return before - engine.estimatedBytes(family, from, to);
     }

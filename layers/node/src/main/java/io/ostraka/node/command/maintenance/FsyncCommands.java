@@ -54,9 +54,7 @@ public final class FsyncCommands {
 
     private BsonDocument fsync(Fsync request, Operation operation) {
         if (!request.lock) {
-            if (!engine.files().isFrozen()) {
-                engine.flush();
-            }
+            engine.files().flushUnlessFrozen();
             return new BsonDocument("numFiles", new BsonInt32(1));
         }
         long count = lock.lock(operation, TimeUnit.MILLISECONDS.toNanos(request.timeoutMillis));
