@@ -113,8 +113,9 @@ final class DataMovements {
                 .append(
                         "description",
                         decision.containsKey("to")
-                                ? text(decision, "from") + " → " + text(decision, "to") + ", from "
-                                        + label(section(decision, "min")) + " to " + label(section(decision, "max"))
+                                ? text(decision, "from") + " → " + text(decision, "to") + ", from ("
+                                        + label(section(decision, "min")) + ") to (" + label(section(decision, "max"))
+                                        + ")"
                                 : "No move relieves " + text(decision, "shard"))
                 .append("detail", text(decision, "detail"));
     }

@@ -2,7 +2,8 @@
  * Which chunks should move where.
  *
  * <p><b>Way through.</b> {@link io.ostraka.sharding.balancer.BalancerPolicy} turns a
- * {@link io.ostraka.sharding.balancer.ClusterState} into moves; the loop on the config servers' leader gathers the
+ * {@link io.ostraka.sharding.balancer.ClusterState} and a {@link io.ostraka.sharding.balancer.ClusterLoad}
+ * into moves; the loop on the config servers' leader gathers the
  * state, and executes them.
  *
  * <p><b>Always.</b> The policy is a pure function. It never names a shard twice as donor or twice as recipient, and

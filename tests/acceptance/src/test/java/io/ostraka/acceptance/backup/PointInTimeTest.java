@@ -70,6 +70,7 @@ class PointInTimeTest {
         cluster.shard("shard1", members);
         client = cluster.client();
         admin = new Admin(client);
+        admin.disableBalanceByLoad();
         bank = new Transfers(client);
         bank.transfer(random);
     }

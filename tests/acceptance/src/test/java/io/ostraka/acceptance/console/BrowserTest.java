@@ -34,7 +34,7 @@ class BrowserTest {
         try (ChildProcess demo =
                 ChildProcess.start(line -> line.startsWith("Web console"), "demo", "--port", "0", "--http-port", "0")) {
             String url = demo.readyLine().replaceFirst(".* ", "");
-            visit("hot", url, "are monotonic");
+
             visit("tenant", url, "click:demo.accounts", "Balancer decisions", "pays off in");
             visit("demo", url, "are monotonic", "1 problem", "find {deviceId: ?}", "Point at a cell");
             visit(

@@ -66,6 +66,7 @@ class ChangesUnderStepDownsTest {
             cluster.shard("b", 3);
             try (MongoClient client = cluster.client();
                     ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+                new Admin(client).disableBalanceByLoad();
                 new Admin(client).run("{shardCollection: '%s.kept', key: {k: 1}}".formatted(DATABASE));
                 long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
                 List<Future<?>> running = new ArrayList<>();

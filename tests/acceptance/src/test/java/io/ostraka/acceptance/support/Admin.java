@@ -5,6 +5,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Sorts;
+import com.mongodb.client.model.Updates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -36,6 +37,11 @@ public record Admin(MongoClient client) {
 
     public MongoCollection<Document> config(String collection) {
         return client.getDatabase("config").getCollection(collection);
+    }
+
+    /** Keeps a lasting load from moving the chunks that a test places itself. */
+    public void disableBalanceByLoad() {
+        config("settings").updateOne(Filters.eq("_id", "balanceByLoad"), Updates.set("enabled", false));
     }
 
     /** The row of a tracked collection, or null. */

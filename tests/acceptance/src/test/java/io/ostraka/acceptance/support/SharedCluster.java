@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
-import com.mongodb.client.model.Filters;
-import com.mongodb.client.model.Updates;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.time.Duration;
@@ -61,10 +59,7 @@ public final class SharedCluster implements ParameterResolver {
                 .withChunkMegabytes(1)
                 .withBalancerIdle(Duration.ofMillis(500))
                 .withOrphanDelay(Duration.ofSeconds(2))));
-        // One test's load must not move another's chunks.
-        new Admin(shared.client)
-                .config("settings")
-                .updateOne(Filters.eq("_id", "balanceByLoad"), Updates.set("enabled", false));
+        new Admin(shared.client).disableBalanceByLoad();
         return shared;
     }
 

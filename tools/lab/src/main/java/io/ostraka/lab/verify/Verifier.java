@@ -104,6 +104,8 @@ public final class Verifier {
         Document shard = new Document("shardCollection", NAMESPACE)
                 .append("key", candidate.key().pattern());
         admin(candidate.key().isHashed(0) ? shard.append("numInitialChunks", 1) : shard);
+        // The prediction models balancing by size, and the replay's speed must not affect the result.
+        admin(new Document("configureCollectionBalancing", NAMESPACE).append("balanceByLoad", false));
         List<BsonDocument> bounds = new ArrayList<>(growth.initialSplits());
         bounds.forEach(point -> admin(new Document("split", NAMESPACE).append("middle", point)));
         bounds.addFirst(candidate.key().lowestBound());
